@@ -246,6 +246,7 @@ fn apply_operation(scene: &mut ClusterState, node: &NodeId, resource: &ResourceI
                 migration: None,
                 without_quorum: false,
                 doubted: false,
+                is_outdated: false,
             };
             scene.history(node, resource).pending.insert(OrderId(7), pending);
         }

@@ -20,9 +20,13 @@ use config_edit::{EditError, Editor, FileChange};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 /// Maximum attempts if the active configuration is changed by others in the meantime.
-const TRIES: usize = 10;
+const TRIES: u32 = 10;
+
+/// Each pause between attempts is longer by this time. Together, they outlast a change that waits for probes.
+const PAUSE_STEP: Duration = Duration::from_millis(150);
 
 /// Name of the active configuration in messages.
 const ACTIVE_CONFIG: &str = "the active configuration";
@@ -241,7 +245,8 @@ impl EditRequest<'_> {
         } else {
             None
         };
-        for _ in 0..TRIES {
+        for attempt in 0..TRIES {
+            std::thread::sleep(PAUSE_STEP * attempt);
             let (text, base) = client.request_config_text()?;
             let old = ClusterFile::from_text(ACTIVE_CONFIG, text);
             let new = self.edit_text(&old.text, context)?;
@@ -313,12 +318,12 @@ impl EditRequest<'_> {
                     return before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &expected, &before));
                 }
                 ControlResponse::Refused { kind: Refusal::Conflict, .. } => {
-                    context.output.note("the cluster was changed in the meantime: trying again");
+                    context.output.note("another change came first: trying again");
                 }
                 other => return Err(Failure::unexpected(&other)),
             }
         }
-        Err(Failure::refused(format!("nothing was changed: the cluster was changed {TRIES} times in the meantime"))
+        Err(Failure::refused(format!("nothing was changed: other changes came first in {TRIES} attempts"))
             .hint("to see other changes: paceline events; then try again"))
     }
 

@@ -7,6 +7,7 @@ pub(crate) mod migration;
 pub(crate) mod old_failure;
 pub(crate) mod operation;
 pub(crate) mod record;
+pub(crate) mod redefinition;
 pub(crate) mod release;
 pub(crate) mod restart_backoff;
 pub(crate) mod unverified;

@@ -38,6 +38,7 @@ pub use file::settings::promotion_offer;
 pub use file::takeover::check_takeovers;
 pub use history::last_probes::LastProbes;
 pub use history::manual_operation::{is_manual_order, manual_order_id};
+pub use history::redefinition::ParameterDigests;
 pub use history::release::{UnmanagedByRules, UnmanagedChange};
 pub use history::restart_backoff::{FailureSeries, RECOVERY_TIME};
 pub use history::unverified::{ProbeState, Unverified};

@@ -65,6 +65,9 @@ pub struct Status {
     /// Results of rules, as the DC has last reported them.
     #[serde(default, skip_serializing_if = "UnmanagedByRules::is_empty")]
     pub by_rules: UnmanagedByRules,
+    /// Parameters that rules have given to unverified services, as the DC has last reported them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub parameter_digests: crate::ParameterDigests,
     /// Removed resources that have stopped, but are still in the durable part.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub stopped: BTreeSet<ResourceId>,
@@ -218,6 +221,9 @@ pub struct History {
     /// `true` from a change of a service that runs unmanaged, until a result shows it stopped.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_redefined: bool,
+    /// `true` until the result of the probe that precedes a change of the definition. Its failure causes no stop.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_tentative_probe: bool,
     /// `true` if a failed instance may be promoted: its probe has failed, or it was unmanaged. This ends with a
     /// result that shows its role, or when the cluster has its primaries on other nodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -439,6 +445,9 @@ pub struct PendingOrder {
     /// Set if the service may have arrived by migration since the order. A "not running" result is then inconclusive.
     #[serde(default)]
     pub doubted: bool,
+    /// `true` if another probe became due meanwhile. People may have started the service after the agent has checked it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_outdated: bool,
 }
 
 /// Number of failures of one operation of a resource on a node.

@@ -321,7 +321,7 @@ fn a_start_waits_if_a_node_has_left_without_its_last_probe() {
             assert!(!cib.awaits_last_probes(&alpha), "its ring may be leaving already");
         }
         assert_eq!(begin(&mut cib, &[("beta", 2)]), [MemberChange::Left(alpha)]);
-        assert_eq!(cib.awaited_confirmation(&web(), OperationName::Start).is_none(), is_probed);
+        assert_eq!(cib.awaited_confirmation(&web(), OperationName::Start, None).is_none(), is_probed);
     }
 }
 

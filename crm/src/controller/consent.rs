@@ -8,6 +8,8 @@
 //!   member: Ask --> Output::Reserve if the ring changes --> Reply; keeps what it has reserved until Asked
 //! ```
 //!
+//! The sender also waits for the probes of unmanaged services that the file changes, but not beyond the timeout.
+//!
 //! A request ends with its view, so a lost sender needs no cleanup. Only one request is open at a time: if two members
 //! send one at once, the agreed order decides which counts.
 
@@ -17,8 +19,8 @@ use crate::shell::ClientId;
 use api::control::{ControlResponse, Refusal};
 use api::event::EventKind;
 use api::{Author, ConfigBase};
-use cib::{CibChange, ProposedFile};
-use config::{Config, NodeId, Problem, Severity};
+use cib::{CibChange, ProposedFile, UnmanagedChange};
+use config::{Config, NodeId, Problem, ResourceId, Severity};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -38,6 +40,8 @@ pub(super) struct ConsentInquiry {
     change: CibChange,
     since: Instant,
     awaited: BTreeSet<NodeId>,
+    /// Primitives that are probed before the change.
+    probed: BTreeSet<ResourceId>,
     refusals: Vec<String>,
 }
 
@@ -63,7 +67,7 @@ impl Controller {
     pub(crate) fn ask_members(
         &mut self,
         client: ClientId,
-        text: String,
+        (text, config): (String, &Config),
         base: Option<ConfigBase>,
         author: Author,
         now: Instant,
@@ -78,8 +82,13 @@ impl Controller {
         self.asked += 1;
         let number = self.asked;
         let change = CibChange::Configure { view: ring.number, base, text: text.clone(), author };
-        self.inquiry = Some(ConsentInquiry { client, number, change, since: now, awaited, refusals: Vec::new() });
+        let probed = self.cib.unverified_changes(config);
+        let probes = (!probed.is_empty()).then(|| CibChange::Unmanaged(UnmanagedChange::Redefine(probed.clone())));
+        self.inquiry =
+            Some(ConsentInquiry { client, number, change, since: now, awaited, probed, refusals: Vec::new() });
         self.multicast(&Message::Ask { ring, number, text });
+        // Members check the file while they still have the last results. This node's reply follows both messages.
+        probes.into_iter().for_each(|it| self.submit_change(it));
     }
 
     /// Handles a check request from a member. It is ignored while another one is open; its sender sees this too and
@@ -135,7 +144,13 @@ impl Controller {
         };
         inquiry.awaited.remove(from);
         inquiry.refusals.extend(refusal.map(|why| format!("{from}: {why}")));
-        if inquiry.awaited.is_empty() {
+        self.continue_inquiry();
+    }
+
+    /// Ends the open check that this node has requested, if it has all replies and the results of all probes.
+    pub(super) fn continue_inquiry(&mut self) {
+        let Some(inquiry) = self.inquiry.as_ref().filter(|it| it.awaited.is_empty()) else { return };
+        if !inquiry.probed.iter().any(|it| self.cib.awaits_probes_before_change(it)) {
             self.finish_inquiry();
         }
     }

@@ -349,7 +349,9 @@ impl DcState {
         let is_awaited = |job| member.cib().durable.roll_outs.values().any(|it| it.jobs.contains(job));
         let progress = match news {
             // A plan is due already, and keeps its reason.
-            ChangeNews::Unmanaged(_) if std::mem::take(&mut self.awaits_change) => Progress::Foreseen,
+            ChangeNews::Unmanaged(
+                UnmanagedChange::Rules(_) | UnmanagedChange::Parameters(_) | UnmanagedChange::Probe(_),
+            ) if std::mem::take(&mut self.awaits_change) => Progress::Foreseen,
             ChangeNews::Job(job, _) if is_awaited(job) => Progress::Unforeseen(format!("job {job} has changed")),
             // Its resource may move now. A transition that runs is followed by a new plan anyway.
             ChangeNews::Job(job, JobChange::End { .. }) if !self.engine.is_busy() => {

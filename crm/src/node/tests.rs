@@ -32,6 +32,7 @@ mod quorum;
 mod rebalance;
 mod reboots;
 mod recorded;
+mod redefinition;
 mod releases;
 mod remote;
 mod removed;

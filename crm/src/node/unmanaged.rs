@@ -1,13 +1,17 @@
 //! Duties of the DC for services that people may start by hand. Both need a clock, which the CIB lacks:
 //!
-//! - It reports what rules make unmanaged, so that probes follow the end of a maintenance window.
+//! - It reports what rules make unmanaged, so that probes follow the end of a maintenance window. It also reports
+//!   the parameters that rules give to unmanaged services.
 //! - It has nodes in maintenance mode probed before a dormant service starts: one that is down, and for which no start
 //!   was planned. A failover does not wait for these nodes, whose agents may not work.
 
 use crate::planning::{settings_at, unmanaged_at};
 use crate::schedule::{Schedule, performed};
-use cib::{Cib, UnmanagedByRules, UnmanagedChange};
+use cib::{Cib, ParameterDigests, UnmanagedByRules, UnmanagedChange};
+use config::written::Resource;
 use config::{OperationName, ResourceId};
+use scheduler::facts::{digest, operation};
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
@@ -64,7 +68,24 @@ pub(super) fn changed_rules(cib: &Cib, wall_ms: u64) -> Option<UnmanagedChange> 
         let is_set = |name: &str| facts.node_named(name).is_some_and(|at| facts[at].maintenance);
         now.nodes.extend(managed.into_iter().filter(|it| is_set(it.as_str())).cloned());
     }
-    (now != cib.status.by_rules).then_some(UnmanagedChange::Rules(now))
+    (now != cib.status.by_rules).then_some(UnmanagedChange::Rules(now)).or_else(|| changed_parameters(cib, wall_ms))
+}
+
+fn changed_parameters(cib: &Cib, wall_ms: u64) -> Option<UnmanagedChange> {
+    let has_rules =
+        |it: &Resource| it.with_contents().into_iter().flat_map(|it| &it.params).any(|it| it.rule.is_some());
+    let parts = cib.config.written.resources.iter().filter(|it| has_rules(it)).flat_map(Resource::with_contents);
+    let (settings, mut now) = (LazyCell::new(|| settings_at(cib, wall_ms)), ParameterDigests::new());
+    for (name, _) in parts.filter_map(|it| cib.config.resources.get_key_value(it.id.as_str())) {
+        for node in cib.unverified_nodes(name).into_iter().filter(|it| !cib.status.nodes.is_off(it)) {
+            let facts = settings.facts();
+            if let Some((at, place)) = facts.resource_named(name.as_str()).zip(facts.node_named(node.as_str())) {
+                let params = BTreeMap::from_iter(operation::parameters_of(facts, at, Some(place), None));
+                now.entry(name.clone()).or_default().insert(node, digest::compute(&params));
+            }
+        }
+    }
+    (now != cib.status.parameter_digests).then_some(UnmanagedChange::Parameters(now))
 }
 
 /// Returns the text of the event for a change.
@@ -78,6 +99,12 @@ pub(super) fn describe(change: &UnmanagedChange) -> String {
             api::format_count(resources.len(), "resource"),
             api::format_count(nodes.len(), "node")
         ),
+        UnmanagedChange::Parameters(all) => {
+            format!("rules set the parameters of {}", api::format_count(all.len(), "unmanaged resource"))
+        }
+        UnmanagedChange::Redefine(names) => {
+            format!("probing {} before a change", api::format_count(names.len(), "unmanaged resource"))
+        }
         UnmanagedChange::Probe(names) => {
             format!("nodes in maintenance mode are probed for {}", api::format_count(names.len(), "resource"))
         }

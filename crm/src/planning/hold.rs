@@ -278,8 +278,8 @@ pub(super) fn waits_for_secret(cib: &Cib, operation: &Operation) -> Option<Strin
 
 /// Returns a reason to wait if the action starts or promotes a service that may have been started by hand.
 fn waits_for_confirmation(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
-    let Operation { resource: id, name: operation, .. } = performed(kind)?;
-    cib.awaited_confirmation(id, *operation)
+    let Operation { resource: id, name: operation, node, .. } = performed(kind)?;
+    cib.awaited_confirmation(id, *operation, Some(node))
 }
 
 /// Returns a reason to wait if the action promotes an instance while another one stays in an unknown role.

@@ -152,7 +152,7 @@ pub(super) fn summarize_resource(
         }
         _ if blocked.is_some() => ResourceCondition::Blocked,
         ResourceCondition::Stopped
-            if !(disabled || intended) && cib.awaited_confirmation(name, OperationName::Start).is_some() =>
+            if !(disabled || intended) && cib.awaited_confirmation(name, OperationName::Start, None).is_some() =>
         {
             ResourceCondition::Blocked
         }
@@ -165,9 +165,9 @@ pub(super) fn summarize_resource(
     };
     let hidden = (state == ResourceCondition::Stopped).then(|| find_hidden_place(cib, now, name)).flatten();
     let seems_stopped = state == ResourceCondition::Stopped && (disabled || intended);
-    let unverified = cib
-        .describe_unverified(name)
-        .filter(|_| seems_stopped || state == ResourceCondition::Blocked && active.is_empty());
+    let unverified = cib.describe_unverified(name).filter(|_| {
+        seems_stopped || state == ResourceCondition::Blocked && active.is_empty() || state == ResourceCondition::Failed
+    });
     let state =
         if hidden.is_some() || seems_stopped && unverified.is_some() { ResourceCondition::Unknown } else { state };
     let wanted = wanted_instances(cib, now, name, schedule);

@@ -217,17 +217,25 @@ pub fn start_by_hand() -> Result<(), String> {
     })
 }
 
-/// Probes find a service that was restarted by hand with its new parameters.
+/// Probes find a service that was started by hand with its old or its new parameters.
 pub fn start_by_hand_with_other_parameters() -> Result<(), String> {
+    let gone = "test ! -e @DIRECTORY@/../gone.$F || kill -9 $$";
     let file = "@DIRECTORY@/../up.$F.$PACELINE_NODE";
     let web = format!(
-        "[resources.web]\nstart = 'touch {file}'\nstop = 'rm -f {file}'\n\
-         check = 'test -e {file}'\nparams.F = 'two'\nprefer.alpha = 10\n"
+        "[resources.web]\nstart = 'touch {file}'\nstop = '{gone}; rm -f {file}'\n\
+         check = '{gone}; test -e {file}'\nparams.F = 'zero'\nprefer.alpha = 10\n"
     );
     with("", |sandbox| {
         sandbox.apply_services("beta", &web)?;
         let steps = [
-            "paceline wait web started",
+            "paceline resource disable web --wait && paceline resource unmanage web --wait && touch gone.zero",
+            "paceline resource update web F=one && paceline resource manage web && paceline wait",
+            "paceline status | grep 'may still run with an earlier definition'",
+            "for node in alpha beta gamma; do paceline resource cleanup web --on $node; done",
+            "! paceline events | grep 'fencing of' && paceline resource enable web --wait",
+            "paceline wait web started && paceline resource unmanage web --wait && mv up.one.alpha up.one.gamma",
+            "paceline resource update web F=two --wait; paceline resource manage web --wait --yes",
+            "paceline resource move web alpha --wait && test \"$(ls up.*)\" = up.two.alpha && paceline resource clear web",
             "paceline node maintenance alpha --wait && paceline resource update web F=three && paceline wait",
             "mv up.two.alpha up.three.alpha && paceline node standby alpha --yes --wait && test ! -e up.three.alpha",
             "paceline node online alpha --wait && paceline resource move web alpha --wait && paceline resource clear web",

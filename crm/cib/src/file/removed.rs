@@ -97,6 +97,7 @@ impl Cib {
         self.forget_stopped();
         self.forget_service_names();
         let renames = self.renamed_by(&config);
+        self.mark_redefined(&config);
         let repeated = self.probe_before_file(&config, &renames);
         self.durable.removed = self.removed_by(&config, &renames);
         self.rename_resources(&renames, &config);

@@ -5,7 +5,7 @@
 //! command that enables that resource.
 
 use super::definitions::Definitions;
-use crate::Cib;
+use crate::{Cib, Definition};
 use api::RefusedChange;
 use api::control::Refusal;
 use config::written::{AttributeSet, ResourceKind, strongest_first};
@@ -21,6 +21,13 @@ pub(crate) struct Service<'d> {
     values: BTreeSet<(&'d str, &'d str)>,
     /// Parameters that are set regardless of rules.
     names: BTreeSet<&'d str>,
+}
+
+impl Service<'_> {
+    fn of(started: &Definition) -> Service<'_> {
+        let values = started.params.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
+        Service { agent: &started.agent, values, names: started.params.keys().map(String::as_str).collect() }
+    }
 }
 
 /// The active cluster file and the one that is about to replace it.
@@ -94,6 +101,21 @@ impl<'r> FileChange<'r> {
     }
 }
 
+/// Returns `true` if the cluster file cannot give this definition to an instance.
+pub(crate) fn is_outdated(cib: &Cib, id: &ResourceId, started: &Definition) -> bool {
+    let (now, next) = (cib.definitions.clone(), cib.definitions.clone());
+    let file = FileChange { now, next, renames: &Renames::new(), enabled: Vec::new(), wall_ms: file_time(cib) };
+    let old = Service::of(started);
+    let differs =
+        |it: Service<'_>| it.agent != old.agent || !old.values.is_subset(&it.values) || !it.names.is_subset(&old.names);
+    file.service_in(&file.now, id.base_name()).is_some_and(differs)
+}
+
+/// Returns the time of the last change of the file. All members must evaluate rules for the same time.
+fn file_time(cib: &Cib) -> u64 {
+    cib.durable.author.as_ref().map_or(0, |it| it.wall_ms)
+}
+
 /// Returns the target roles that a resource can have.
 fn roles(file: &Definitions, name: &ResourceId) -> Vec<Option<Role>> {
     file.possible_values(&file.enclosing_chain(name.as_str()), |meta| meta.target_role)
@@ -117,9 +139,7 @@ pub fn check_takeovers(cib: &Cib, next: &Arc<Config>, wall_ms: u64) -> Result<()
 pub(crate) fn check_enabling(cib: &Cib, resource: &ResourceId) -> Result<(), RefusedChange> {
     let primitives = cib.definitions.primitives(resource).into_iter();
     let enabled = primitives.filter(|it| cib.status.nodes.active_nodes(it).is_empty()).collect();
-    // All members must evaluate the rules for the same time.
-    let wall_ms = cib.durable.author.as_ref().map_or(0, |it| it.wall_ms);
-    check(cib, &FileChange { enabled, ..FileChange::new(&cib.config, &cib.config, &Renames::new(), wall_ms) })
+    check(cib, &FileChange { enabled, ..FileChange::new(&cib.config, &cib.config, &Renames::new(), file_time(cib)) })
 }
 
 fn check(cib: &Cib, change: &FileChange<'_>) -> Result<(), RefusedChange> {
@@ -128,11 +148,7 @@ fn check(cib: &Cib, change: &FileChange<'_>) -> Result<(), RefusedChange> {
     let running = online.flat_map(|(_, it)| &it.resources).filter_map(|(id, history)| {
         let name = change.renames.get(id.base_name()).map_or(id.base_name(), ResourceId::as_str);
         let started = history.running_definition().filter(|_| clones.contains_key(name))?;
-        let values = started.params.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
-        Some((
-            name,
-            Service { agent: &started.agent, values, names: started.params.keys().map(String::as_str).collect() },
-        ))
+        Some((name, Service::of(started)))
     });
     for (name, old) in running.collect::<BTreeSet<_>>() {
         if let Some((other, option)) = change.successor(name, &old) {

@@ -1,7 +1,7 @@
 //! Probes before a node leaves, after its managed services have stopped. People may have started, stopped or promoted
 //! the unmanaged ones, and no later probe would show it. A service that runs is left running, and starts nowhere else.
 
-use crate::{Activity, Cib, History, ProbeState};
+use crate::{Cib, ProbeState};
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 
@@ -58,12 +58,7 @@ impl Cib {
     }
 
     fn missing_last_probes(&self, node: &NodeId) -> impl Iterator<Item = &ResourceId> {
-        let lacks_result = |it: &History| it.activity() == Activity::Unknown || it.is_unconfirmed();
         let names = self.has_due_last_probes(node).then(|| self.definitions.resources.keys()).into_iter().flatten();
-        names
-            .filter(move |name| {
-                self.status.nodes.instances(name, node).map(|it| lacks_result(it.1)).max() != Some(false)
-            })
-            .filter(|name| self.needs_last_probe(node, name))
+        names.filter(|name| self.lacks_probe_result(name, node) && self.needs_last_probe(node, name))
     }
 }

@@ -222,7 +222,16 @@ impl Cib {
         let Operation { timeout, expect, .. } = *operation;
         self.status.migrations.extend(migration.clone().filter(|_| *name == OperationName::MigrateTo));
         let without_quorum = !context.quorate;
-        let pending = PendingOrder { key, timeout, expect, fingerprint, migration, without_quorum, doubted: false };
+        let pending = PendingOrder {
+            key,
+            timeout,
+            expect,
+            fingerprint,
+            migration,
+            without_quorum,
+            doubted: false,
+            is_outdated: false,
+        };
         history.pending.insert(id, pending);
         Ok(())
     }
@@ -253,7 +262,9 @@ impl Cib {
             return Some(self.record_manual_failure(node, report));
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
-        let report = &status.resources.get_or_default(&report.resource).doubt_result(report.clone());
+        let history = status.resources.get_or_default(&report.resource);
+        let (replacement, received) = (history.excuse_tentative_probe(report), report);
+        let report = &history.doubt_result(replacement.as_ref().unwrap_or(received).clone());
         let has_ended = |it: &History| match report.outcome {
             Outcome::NotRunning => it.activity() == Activity::Active || it.ran_when_last_known(),
             Outcome::Ok => report.name == OperationName::Monitor && it.is_promoted(),
@@ -289,7 +300,7 @@ impl Cib {
         let may_be_outdated = self.history(node, &report.resource).is_some_and(|it| {
             let was_unmanaged = || it.ran_when_last_known() && self.probe_state(&report.resource, node).is_some();
             (report.is_probe() || report.name == OperationName::Stop)
-                && (it.is_redefined || was_unmanaged())
+                && (it.is_redefined || was_unmanaged() || pending.is_some_and(|it| it.is_outdated))
                 && self.definitions.is_probed(&report.resource, node)
         });
         self.status.calls += 1;
@@ -341,8 +352,10 @@ impl Cib {
             // The agent may have got an old definition, and people may have started the service with the new one.
             self.probe_again(node, &report.resource);
         } else {
+            self.existing_history(node, &report.resource).has_tentative_probe &= !report.is_probe();
             self.verify(node, report);
         }
+        let report = if replacement.is_some() { received } else { report };
         Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() })
     }
 
@@ -385,7 +398,7 @@ impl Cib {
         if let Some(node) = node.filter(|_| resource.is_some()) {
             cleaned |= self.confirm_stopped(node, is_meant);
         }
-        let mut sent = Vec::new();
+        let (mut sent, mut adopted) = (Vec::new(), Vec::new());
         // The cluster never stops these, and their checks show no stop. So the operator confirms it.
         let mut confirmed =
             self.cluster().unmanaged_services(|it| it.last_seen.needs_stop() && it.activity() == Activity::Doubtful);
@@ -409,15 +422,10 @@ impl Cib {
                 }
                 sent.extend(history.has_sent().then(|| resource.clone()));
                 cleaned |= history.clear_results(resource);
-                // An operator may have restarted it by hand, so the probe adopts it as the cluster file defines it.
-                // Only the daemon can start a changed program or container.
-                let agent = self.definitions.resources.get(resource.base_name());
-                history.started.take_if(|started| {
-                    let is_adopted = !started.agent.is_inline() || agent == Some(&started.agent);
-                    is_adopted && unmanaged.contains(&(name.clone(), resource.clone()))
-                });
+                adopted.extend(unmanaged.get(&(name.clone(), resource.clone())));
             }
         }
+        adopted.iter().for_each(|(node, id)| self.adopt(node, id));
         self.recheck_resources(&sent);
         Ok(cleaned.then(|| ChangeNews::Cleaned { resource: resource.cloned(), node: node.cloned() }))
     }

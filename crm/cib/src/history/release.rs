@@ -13,14 +13,18 @@ use config::{NodeId, Renames, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// Decision of the DC about unmanaged services. It depends on the time, and the clocks of members differ.
+/// Decision of one member about unmanaged services. It depends on its clock, or on a request of its client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum UnmanagedChange {
     /// Rules have other results now.
     Rules(UnmanagedByRules),
+    /// Rules give these parameters now.
+    Parameters(crate::ParameterDigests),
     /// These primitives are about to start or be promoted, so nodes in maintenance mode must probe them.
     Probe(BTreeSet<ResourceId>),
+    /// These primitives are about to get another definition, so they must be probed with the present one.
+    Redefine(BTreeSet<ResourceId>),
 }
 
 /// Parts of the cluster that are unmanaged only because a rule holds.
@@ -138,11 +142,13 @@ impl Cluster<'_> {
 }
 
 impl Cib {
-    /// Applies a decision of the DC. [`Cib::release`] must follow.
+    /// Applies a decision. [`Cib::release`] must follow.
     pub(crate) fn change_unmanaged(&mut self, change: &UnmanagedChange) {
         match change {
             UnmanagedChange::Rules(results) => self.status.by_rules.clone_from(results),
+            UnmanagedChange::Parameters(digests) => self.set_parameter_digests(digests),
             UnmanagedChange::Probe(names) => names.iter().for_each(|it| self.probe_maintenance_nodes(Some(it))),
+            UnmanagedChange::Redefine(names) => names.iter().for_each(|it| self.probe_before_change(it)),
         }
     }
 
@@ -162,6 +168,7 @@ impl Cib {
             }
             if self.config.resources.contains_key(id.base_name()) && self.config.nodes.contains_key(node) {
                 self.mark_unverified(id, node, ProbeState::Due);
+                self.notice_redefinition(node, id);
             }
             match self.status.nodes.get_mut(node).and_then(|status| status.resources.get_mut(id)) {
                 Some(history) if history.activity() == Activity::Active => history.released = true,
@@ -181,6 +188,7 @@ impl Cib {
     /// A failed instance gets no probe, so its role becomes unknown.
     pub(crate) fn probe_again(&mut self, node: &NodeId, id: &ResourceId) {
         let Some(history) = self.status.nodes.get_mut(node).and_then(|it| it.resources.get_mut(id)) else { return };
+        history.pending.values_mut().for_each(|it| it.is_outdated = true);
         history.has_unknown_role |= history.activity() == Activity::Doubtful;
         // The record of a live migration may be the only trace of the service.
         if history.activity() == Activity::Inactive && history.pending.is_empty() && !history.has_sent() {
@@ -200,7 +208,7 @@ impl Cib {
 
     /// Like [`Cib::probe_again`] for a service that stays unmanaged. If the probe fails, a start needs a confirmation.
     pub(super) fn probe_unmanaged(&mut self, node: &NodeId, id: &ResourceId) {
-        if self.probe_state(id, node).is_none() {
+        if self.probe_state(id, node) != Some(ProbeState::Confirmed) {
             self.mark_unverified(id, node, ProbeState::Due);
         }
         self.probe_again(node, id);

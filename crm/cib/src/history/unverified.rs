@@ -29,36 +29,61 @@ pub enum ProbeState {
     Confirmed,
     /// A probe must follow the unmanaged period.
     Due,
+    /// Like `Unverifiable`, for a clone that has had its primaries since. Only the start on this node waits.
+    UnverifiableReplica,
     /// The last probe could not run the agent, or the node has left without it.
     Failed,
+    /// The definition has changed while the state was unknown. Only a probe that finds the service counts.
+    Unverifiable,
 }
 
 impl Cib {
-    /// Like [`Cib::describe_unverified`], if the unverified service forbids this operation of an instance.
-    pub fn awaited_confirmation(&self, id: &ResourceId, operation: OperationName) -> Option<String> {
-        self.describe_unverified(id).filter(|_| match operation {
+    /// Like [`Cib::describe_unverified`], if the unverified service forbids this operation of an instance everywhere,
+    /// or on the given node.
+    pub fn awaited_confirmation(
+        &self,
+        id: &ResourceId,
+        operation: OperationName,
+        on: Option<&NodeId>,
+    ) -> Option<String> {
+        let everywhere = self.failed_probe(id).filter(|_| match operation {
             OperationName::Start => self.definitions.instance_limit(id).is_some(),
             other => other == OperationName::Promote,
-        })
+        });
+        let here = on.filter(|node| operation == OperationName::Start && self.is_unverifiable(id, node));
+        everywhere.or(here).map(|node| self.describe_unverified_on(id, node))
     }
 
     /// Describes where people may have started a service that the cluster cannot check, with the remedy.
     pub fn describe_unverified(&self, id: &ResourceId) -> Option<String> {
-        let (node, name) = (self.failed_probe(id)?, id.base_name());
-        Some(format!(
-            "{id} may have been started by hand on {node}, where it cannot be checked; repair its agent or make sure \
-             that it is stopped there, then run: paceline resource cleanup {name} --on {node}"
-        ))
+        let mut nodes = self.status.unverified.get(id.base_name())?.iter();
+        nodes.find(|(_, state)| **state > ProbeState::Due).map(|(node, _)| self.describe_unverified_on(id, node))
+    }
+
+    fn is_unverifiable(&self, id: &ResourceId, node: &NodeId) -> bool {
+        matches!(self.probe_state(id, node), Some(ProbeState::Unverifiable | ProbeState::UnverifiableReplica))
+    }
+
+    fn describe_unverified_on(&self, id: &ResourceId, node: &NodeId) -> String {
+        let doubt = if self.is_unverifiable(id, node) {
+            format!("may still run with an earlier definition on {node}, where it was unmanaged;")
+        } else {
+            format!("may have been started by hand on {node}, where it cannot be checked; repair its agent or")
+        };
+        let name = id.base_name();
+        format!(
+            "{id} {doubt} make sure that it is stopped there, then run: paceline resource cleanup {name} --on {node}"
+        )
     }
 
     fn failed_probe(&self, id: &ResourceId) -> Option<&NodeId> {
         let mut nodes = self.status.unverified.get(id.base_name())?.iter();
-        nodes.find(|(_, state)| **state == ProbeState::Failed).map(|(node, _)| node)
+        nodes.find(|(_, state)| **state >= ProbeState::Failed).map(|(node, _)| node)
     }
 
     /// Returns `true` if a probe on this node could not verify a service.
     pub(crate) fn has_failed_probe(&self, node: &NodeId) -> bool {
-        self.status.unverified.values().any(|it| it.get(node) == Some(&ProbeState::Failed))
+        self.status.unverified.values().any(|it| it.get(node) >= Some(&ProbeState::Failed))
     }
 
     /// Refuses a file that allows fewer instances or primaries while the cluster cannot tell how many there are.
@@ -73,7 +98,13 @@ impl Cib {
             let later = new.1.get(name).unwrap_or(name);
             if config.resources.contains_key(later) && self.lowers_limits(name, &new.0, later) {
                 let what = format!("{name} cannot get fewer instances or primaries: its state on {node} is unknown");
-                let hint = format!("fence {node}, or repair its agent and run: paceline resource cleanup {name}");
+                let hint = match self.probe_state(name, node) {
+                    Some(ProbeState::Unverifiable) => format!(
+                        "first manage it, make sure that it is stopped there, and run: paceline resource cleanup {name} \
+                         --on {node}"
+                    ),
+                    _ => format!("fence {node}, or repair its agent and run: paceline resource cleanup {name}"),
+                };
                 return Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)));
             }
         }
@@ -87,8 +118,7 @@ impl Cib {
         after.0 < before.0 || after.1 < before.1
     }
 
-    /// Has the unmanaged services probed that the `next` file removes, or whose limits it lowers.
-    /// Returns them. Also sets [`History::is_redefined`].
+    /// Has the unmanaged services probed that the `next` file removes, or whose limits it lowers. Returns them.
     pub(crate) fn probe_before_file(
         &mut self,
         next: &Arc<Config>,
@@ -101,17 +131,9 @@ impl Cib {
                 && self.online_incarnation(node).is_some()
                 && self.definitions.is_probed(id, node)
         });
-        due.retain(|(node, id)| {
-            let later = renames.get(id.base_name()).unwrap_or(id);
-            let may_run = self.history(node, id).is_some_and(History::may_run);
-            if !next.resources.contains_key(later.base_name()) {
-                return !may_run && !self.runs_completely(id);
-            }
-            let is_redefined = may_run && later == id && !self.config.has_same_service(next, id.base_name());
-            if let Some(status) = self.status.nodes.get_mut(node).filter(|_| is_redefined) {
-                status.resources.get_or_default(id).is_redefined = true;
-            }
-            self.lowers_limits(id, &definitions, later)
+        due.retain(|(node, id)| match renames.get(id.base_name()).unwrap_or(id) {
+            later if next.resources.contains_key(later.base_name()) => self.lowers_limits(id, &definitions, later),
+            _ => !self.history(node, id).is_some_and(History::may_run) && !self.runs_completely(id),
         });
         due.iter().for_each(|(node, id)| self.probe_unmanaged(node, id));
         due.into_iter().collect()
@@ -142,6 +164,7 @@ impl Cib {
         if let Ok(name) = &ResourceId::new(id.base_name())
             && self.definitions.is_probed(name, node)
         {
+            let state = if self.is_unverifiable(name, node) { ProbeState::Unverifiable } else { state };
             self.set_probe_state(name, node, self.probe_state(name, node).max(Some(state)));
         }
     }
@@ -155,12 +178,19 @@ impl Cib {
         let mut inherited = BTreeSet::new();
         for (name, node, state) in self.unverified_entries() {
             let is_replaced = !config.resources.contains_key(&name) && !added.is_empty();
-            if !config.nodes.contains_key(&node) || is_replaced && state != ProbeState::Failed {
+            if !config.nodes.contains_key(&node) || is_replaced && state < ProbeState::Failed {
                 self.set_probe_state(&name, &node, None);
             }
             if added.contains(&&name) {
                 self.probe_again(&node, &name);
             } else if is_replaced {
+                let agent = before
+                    .resources
+                    .get(&name)
+                    .filter(|_| state == ProbeState::Unverifiable && config.nodes.contains_key(&node));
+                let heirs = added.iter().filter(|it| config.resources.get(**it) == agent);
+                heirs.for_each(|it| self.mark_unverified(it, &node, state));
+                let state = if state > ProbeState::Due { ProbeState::Failed } else { state };
                 // A node that is online probes the new resource before it starts.
                 inherited.insert((self.online_incarnation(&node).map_or(state, |_| ProbeState::Due), node));
             }
@@ -175,17 +205,29 @@ impl Cib {
         let (id, lacks_agent) = (&report.resource, report.strict_outcome().is_agent_error());
         let Ok(name) = &ResourceId::new(id.base_name()) else { return };
         let is_configured = self.config.resources.contains_key(name);
-        if !lacks_agent && is_configured {
+        let is_found = report.is_probe() && report.outcome.is_running();
+        if !lacks_agent && is_configured && (is_found || !self.is_unverifiable(name, node)) {
             self.mark_verified(name, node);
         } else if lacks_agent && report.is_probe() && self.probe_state(name, node) >= Some(ProbeState::Due) {
-            self.set_probe_state(name, node, Some(ProbeState::Failed));
+            if !self.is_unverifiable(name, node) {
+                self.set_probe_state(name, node, Some(ProbeState::Failed));
+            }
             self.probe_released(name);
         }
         self.settle_roles(name);
-        if let Some(nodes) =
-            self.status.unverified.get(name).filter(|_| is_configured && self.runs_completely(name)).cloned()
-        {
-            nodes.keys().for_each(|node| self.mark_verified(name, node));
+        self.verify_complete_service(name);
+    }
+
+    /// Ends the doubts about a service if it [runs completely](Cib::runs_completely).
+    pub(super) fn verify_complete_service(&mut self, name: &ResourceId) {
+        let is_complete = || self.config.resources.contains_key(name) && self.runs_completely(name);
+        let Some(nodes) = self.status.unverified.get(name).filter(|_| is_complete()).cloned() else { return };
+        for node in nodes.keys() {
+            if self.is_unverifiable(name, node) && self.definitions.instance_limit(name).is_none() {
+                self.set_probe_state(name, node, Some(ProbeState::UnverifiableReplica));
+            } else {
+                self.mark_verified(name, node);
+            }
         }
     }
 
@@ -203,8 +245,7 @@ impl Cib {
     pub(crate) fn settle_roles(&mut self, id: &ResourceId) {
         if self.definitions.promotable_clone(id).is_some() && self.has_primaries(id) {
             for (node, id) in self.select_instances(id, |it| it.has_unknown_role) {
-                let status = self.status.nodes.get_mut(&node).expect("the node has a history");
-                status.resources.get_or_default(&id).has_unknown_role = false;
+                self.existing_history(&node, &id).has_unknown_role = false;
             }
         }
     }
@@ -216,6 +257,16 @@ impl Cib {
     ) -> Vec<(NodeId, ResourceId)> {
         let all = self.status.nodes.histories_of(id.base_name());
         all.filter(|(.., it)| is_selected(it)).map(|(node, id, _)| (node.clone(), id.clone())).collect()
+    }
+
+    /// Returns a history that is known to exist.
+    pub(super) fn existing_history(&mut self, node: &NodeId, id: &ResourceId) -> &mut History {
+        self.status.nodes.get_mut(node).expect("the node has a history").resources.get_or_default(id)
+    }
+
+    /// Returns `true` if a primitive, or one of its instances, waits for a probe on a node.
+    pub(super) fn lacks_probe_result(&self, name: &ResourceId, node: &NodeId) -> bool {
+        self.status.nodes.instances(name, node).map(|(_, it)| it.lacks_probe_result()).max() != Some(false)
     }
 
     /// Returns the instances that run under the cluster's control.
@@ -261,7 +312,7 @@ impl Cib {
         let mut failed = self.unverified_entries();
         let waits = |name: &ResourceId| is_selected(name) && self.is_managed_anywhere(name);
         failed.retain(|(name, on, state)| {
-            on == node && *state == ProbeState::Failed && (waits(name) || !self.config.resources.contains_key(name))
+            on == node && *state > ProbeState::Due && (waits(name) || !self.config.resources.contains_key(name))
         });
         let is_awaited = failed.iter().any(|(name, ..)| waits(name));
         for (name, ..) in failed.iter().filter(|_| is_awaited) {

@@ -51,6 +51,11 @@ impl History {
             || is_only_monitored() && self.activity() == Activity::Active
     }
 
+    /// Returns `true` if there is no result, or a probe must confirm it.
+    pub(crate) fn lacks_probe_result(&self) -> bool {
+        self.activity() == Activity::Unknown || self.is_unconfirmed()
+    }
+
     /// Returns `true` if the service runs, is being started, or was not found stopped since it ran.
     pub(crate) fn may_run(&self) -> bool {
         let is_recorded = matches!(self.activity(), Activity::Active | Activity::Doubtful) || self.has_just_sent();

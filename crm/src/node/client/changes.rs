@@ -151,7 +151,7 @@ pub(crate) fn apply(
         let change = CibChange::Configure { view, base, text, author };
         return member.controller.repair_fencing(client, config, change, now.at).map(|()| None);
     }
-    member.controller.ask_members(client, text, base, author, now.at);
+    member.controller.ask_members(client, (text, &config), base, author, now.at);
     Ok(None)
 }
 

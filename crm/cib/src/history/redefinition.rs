@@ -1,0 +1,144 @@
+//! Changes of the agent or the parameters of a service that people may have started by hand.
+//!
+//! With the new definition, an agent may not recognize a copy that runs with the old one. So the service is probed
+//! before the cluster file changes. Where that gives no answer, no later probe can: see [`ProbeState::Unverifiable`].
+//! The same holds if a rule changes the parameters, because no probe can precede that.
+
+use crate::{Activity, Cib, Definition, History, LastProbes, NodeState, ProbeState};
+use config::{Config, NodeId, ResourceId};
+use resource_agents::{ActionReport, Outcome};
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Digests of the parameters of unverified primitives, by node. Has only those whose parameters depend on rules.
+pub type ParameterDigests = BTreeMap<ResourceId, BTreeMap<NodeId, String>>;
+
+impl Cib {
+    /// Returns the primitives that must be probed before `next` replaces the cluster file.
+    pub fn unverified_changes(&self, next: &Config) -> BTreeSet<ResourceId> {
+        let all = self.config.resources.iter().filter(|(name, _)| !self.unverified_nodes(name).is_empty());
+        let changed = all.filter(|(name, _)| !self.config.has_same_service(next, name.as_str()));
+        let added = next.resources.iter().filter(|(name, _)| !self.config.resources.contains_key(*name));
+        let renames = LazyCell::new(|| self.renamed_by(next));
+        // The same file may rename and change a resource.
+        let is_replaced = |name, agent| added.clone().any(|(_, it)| it == agent) && !renames.contains_key(name);
+        let kept = changed.filter(|&(name, agent)| next.resources.contains_key(name) || is_replaced(name, agent));
+        kept.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Returns `true` while a probe that must precede the change of a primitive has no result.
+    pub fn awaits_probes_before_change(&self, name: &ResourceId) -> bool {
+        self.unverified_nodes(name).iter().any(|node| self.accepts_probes(node) && self.lacks_probe_result(name, node))
+    }
+
+    /// Has a primitive probed, except where it is known to run as the cluster file defines it.
+    pub(super) fn probe_before_change(&mut self, name: &ResourceId) {
+        let nodes = self.unverified_nodes(name);
+        for (node, id) in self.select_instances(name, History::may_run).iter().filter(|it| nodes.contains(&it.0)) {
+            self.notice_redefinition(node, id);
+        }
+        for (node, id) in self.select_instances(name, |it| !it.may_run() || it.is_redefined) {
+            if nodes.contains(&node) && self.accepts_probes(&node) {
+                self.probe_unmanaged(&node, &id);
+                let history = self.existing_history(&node, &id);
+                history.has_tentative_probe = history.lacks_probe_result();
+            }
+        }
+    }
+
+    /// Records what is unknown about the services that `next` changes. Must precede the change.
+    pub(crate) fn mark_redefined(&mut self, next: &Config) {
+        for name in &self.unverified_changes(next) {
+            self.status.parameter_digests.remove(name);
+            for node in &self.unverified_nodes(name) {
+                self.redefine(name, node, self.may_hide_copy(name, node));
+            }
+        }
+    }
+
+    /// Records the parameters that the DC has computed. Where they differ, a rule has changed them.
+    pub(super) fn set_parameter_digests(&mut self, now: &ParameterDigests) {
+        for (name, nodes) in &std::mem::replace(&mut self.status.parameter_digests, now.clone()) {
+            for node in &self.unverified_nodes(name) {
+                if nodes.get(node).zip(now.get(name).and_then(|it| it.get(node))).is_some_and(|it| it.0 != it.1) {
+                    self.redefine(name, node, true);
+                }
+            }
+        }
+    }
+
+    /// Forgets with which definition an unmanaged instance was started: an operator declares that it runs as the
+    /// cluster file says. If no probe finds it so, it may still run as before.
+    pub(super) fn adopt(&mut self, node: &NodeId, id: &ResourceId) {
+        let agent = self.definitions.resources.get(id.base_name()).cloned();
+        self.notice_redefinition(node, id);
+        let history = self.existing_history(node, id);
+        // Only the daemon can start a changed program or container.
+        let is_adoptable = |it: &mut Definition| !it.agent.is_inline() || agent.as_ref() == Some(&it.agent);
+        let awaits_old_probe = history.is_redefined && history.pending.values().any(|it| it.key.interval.is_none());
+        if !awaits_old_probe
+            && history.started.take_if(is_adoptable).is_some()
+            && std::mem::take(&mut history.is_redefined)
+        {
+            self.mark_unverified(id, node, ProbeState::Unverifiable);
+        }
+    }
+
+    /// Sets [`History::is_redefined`] for a change that was made while the node was away, or the service was managed.
+    pub(super) fn notice_redefinition(&mut self, node: &NodeId, id: &ResourceId) {
+        let started = self.history(node, id).filter(|it| it.may_run()).and_then(History::running_definition);
+        if started.is_some_and(|it| crate::file::takeover::is_outdated(self, id, it)) {
+            self.existing_history(node, id).is_redefined = true;
+        }
+    }
+
+    fn redefine(&mut self, name: &ResourceId, node: &NodeId, may_hide_copy: bool) {
+        if may_hide_copy {
+            self.mark_unverified(name, node, ProbeState::Unverifiable);
+            self.verify_complete_service(name);
+        }
+        for (on, id) in self.select_instances(name, |it| it.may_run() || !it.pending.is_empty()) {
+            self.existing_history(&on, &id).is_redefined |= on == *node;
+        }
+    }
+
+    /// Returns `true` if no result shows whether a service runs on a node as the cluster file defines it.
+    fn may_hide_copy(&self, name: &ResourceId, node: &NodeId) -> bool {
+        // A cleanup forgets the definition of a failed service that was never seen running.
+        let hides =
+            |(_, it): (_, &History)| (it.is_redefined || it.runs_since == 0) && it.activity() == Activity::Doubtful;
+        match (self.probe_state(name, node), self.status.nodes[node].state) {
+            (Some(ProbeState::Failed), _) => true,
+            (Some(ProbeState::Confirmed), _) | (_, NodeState::Offline) => false,
+            (_, NodeState::Unseen | NodeState::Lost { .. }) => true,
+            _ => self.lacks_probe_result(name, node) || self.status.nodes.instances(name, node).any(hides),
+        }
+    }
+
+    /// Returns the nodes on which people may have started a primitive: it is unmanaged there, or was not probed since.
+    /// There are none if the cluster runs as many instances as it may.
+    pub fn unverified_nodes(&self, name: &ResourceId) -> BTreeSet<NodeId> {
+        let all = self.status.nodes.keys();
+        let open = all.filter(|it| self.probe_state(name, it).is_some() || self.cluster().is_unmanaged(it, name));
+        let is_complete =
+            LazyCell::new(|| self.definitions.instance_limit(name).is_some() && self.runs_completely(name));
+        open.filter(|it| !*is_complete && self.definitions.is_probed(name, it)).cloned().collect()
+    }
+
+    fn accepts_probes(&self, node: &NodeId) -> bool {
+        self.online_incarnation(node).is_some() && self.status.nodes[node].last_probes != Some(LastProbes::Done)
+    }
+}
+
+impl History {
+    /// Returns the result to record for a failed tentative probe: the service was not found, and its agent does not
+    /// work. The old release may be uninstalled, so the stop after a recorded failure would get the node fenced.
+    pub(super) fn excuse_tentative_probe(&self, report: &ActionReport) -> Option<ActionReport> {
+        let shows_nothing = super::record::is_failure(report) && report.outcome != Outcome::FailedPromoted;
+        (self.has_tentative_probe && report.is_probe() && shows_nothing && !self.may_run()).then(|| ActionReport {
+            outcome: Outcome::NotRunning,
+            lacks_program: true,
+            ..report.clone()
+        })
+    }
+}

@@ -1,0 +1,280 @@
+//! An unmanaged service gets other parameters, with which its agent does not find the old copy.
+//! The test cluster panics if a second copy starts.
+
+use super::THREE;
+use super::chaos::seeds;
+use super::cluster::{Cluster, apply, file, node, node_mode, resource};
+use super::remote::far;
+use crate::remote::RemoteInput;
+use Step::*;
+use api::control::ControlRequest;
+use api::{Attribute, AttributeTarget};
+use std::time::Duration;
+
+const HOSTS: [&str; 4] = ["alpha", "beta", "gamma", "far"];
+
+#[derive(Clone, Copy, Debug)]
+enum Step {
+    StopByHand,
+    /// An operator stops the service, and starts it on this host as the cluster file defines it.
+    MoveByHand(&'static str),
+    Change,
+    Manage,
+    ChangeAndManage,
+    /// Checks end with this code.
+    Break(&'static str, i32),
+    Hang(&'static str),
+    /// The daemon crashes, and the file changes before it is back.
+    ChangeWithout(&'static str),
+    /// The daemon leaves, and the file changes before it is back.
+    ChangeAfterLeave(&'static str),
+    Repair,
+    RestartMembers,
+    Cleanup,
+    /// A cleanup that names the resource.
+    Declare,
+    /// A rule sets the parameter on this host from now on.
+    SetAttribute(&'static str),
+    RenameAndChange,
+    Confirm(&'static str),
+}
+
+struct Scenario {
+    cluster: Cluster,
+    name: &'static str,
+    /// Further options of the resource, and tables.
+    rest: &'static str,
+    parameter: u32,
+    /// `true` for maintenance mode, which ends the monitors; `false` for `managed = false`.
+    uses_maintenance: bool,
+}
+
+impl Scenario {
+    /// Takes these steps after the service has started on alpha and has become unmanaged.
+    fn after(uses_maintenance: bool, steps: &[Step]) -> Scenario {
+        Scenario::with("web", "", uses_maintenance, steps)
+    }
+
+    fn with(name: &'static str, rest: &'static str, uses_maintenance: bool, steps: &[Step]) -> Scenario {
+        let mut it =
+            Scenario { name, rest, cluster: Cluster::new(THREE, &file(THREE, &far())), parameter: 0, uses_maintenance };
+        it.cluster.boot_remote("far");
+        it.cluster.join(&[THREE]);
+        it.cluster.pass(Duration::from_secs(30));
+        [true, false].into_iter().for_each(|is_managed| it.apply_file(is_managed));
+        assert_eq!(it.copies()[0], format!("{name}--web0 on alpha"));
+        steps.iter().for_each(|step| it.take(*step));
+        it
+    }
+
+    fn copies(&self) -> Vec<String> {
+        self.cluster.running.iter().map(|(host, service)| format!("{service} on {host}")).collect()
+    }
+
+    fn apply_file(&mut self, is_managed: bool) {
+        let mode = if self.uses_maintenance { "[properties]\nmaintenance-mode = true" } else { "managed = false" };
+        let (Scenario { name, parameter, rest, .. }, mode) = (&self, if is_managed { "" } else { mode });
+        let web = format!("[resources.{name}]\nagent = 'ocf:test:web'\nprefer.alpha = 9\nparams.file = {parameter}\n");
+        let text = file(THREE, &format!("{}{web}{rest}\n{mode}\n", far()));
+        self.request("beta", apply(&text));
+        assert_eq!(self.cluster.disks[&node("beta")].text, text);
+    }
+
+    fn request(&mut self, host: &str, request: ControlRequest) {
+        self.cluster.request(host, request);
+        self.cluster.settle();
+        self.cluster.pass_with_losses(Duration::from_secs(6));
+    }
+
+    fn take(&mut self, step: Step) {
+        let cleanup = |name: Option<_>, on: Option<_>| ControlRequest::Cleanup { resource: name, node: on.map(node) };
+        match step {
+            StopByHand => self.cluster.running.clear(),
+            MoveByHand(host) => self.cluster.running = [(node(host), format!("web--web{}", self.parameter))].into(),
+            Change | ChangeAndManage => {}
+            Manage => self.apply_file(true),
+            Break(host, code) => drop(self.cluster.answers.insert(format!("check {} on {host}", self.name), code)),
+            Hang(host) => drop(self.cluster.hanging.insert(format!("check web on {host}"))),
+            ChangeWithout("far") => self.cluster.kill_remote("far", false),
+            ChangeWithout(host) => self.cluster.kill_daemon(host),
+            ChangeAfterLeave("far") => self.cluster.step_remote(&node("far"), RemoteInput::Shutdown),
+            ChangeAfterLeave(host) => self.request(host, ControlRequest::Shutdown),
+            Repair => (self.cluster.answers, self.cluster.hanging) = Default::default(),
+            RestartMembers => THREE.iter().for_each(|it| self.cluster.kill_daemon(it)),
+            Cleanup => self.request("beta", cleanup(None, None)),
+            Declare => self.request("beta", cleanup(Some(resource(self.name)), None)),
+            SetAttribute(host) => {
+                let subject = AttributeTarget::Node { node: node(host) };
+                let attribute = Attribute { subject, name: "release".to_owned(), value: Some("new".to_owned()) };
+                self.request("beta", ControlRequest::SetAttribute { attribute });
+            }
+            RenameAndChange => self.name = "web--new",
+            Confirm(host) => self.request("beta", cleanup(Some(resource(self.name)), Some(host))),
+        }
+        if matches!(step, ChangeWithout(_) | ChangeAfterLeave(_)) {
+            self.cluster.pass_with_losses(Duration::from_secs(60));
+        }
+        if matches!(step, Change | RenameAndChange | ChangeAndManage | ChangeWithout(_) | ChangeAfterLeave(_)) {
+            self.parameter += 1;
+            self.apply_file(matches!(step, ChangeAndManage));
+        }
+        self.start_daemons();
+    }
+
+    fn start_daemons(&mut self) {
+        let ended = Vec::from_iter(THREE.iter().filter(|it| !self.cluster.nodes.contains_key(**it)));
+        if !ended.is_empty() {
+            ended.into_iter().for_each(|it| self.cluster.boot(it));
+            self.cluster.join(&[THREE]);
+        }
+        if !self.cluster.remote.is_on(&node("far")) {
+            self.cluster.boot_remote("far");
+        }
+        self.cluster.pass_with_losses(Duration::from_secs(3));
+    }
+}
+
+#[test]
+fn a_copy_that_was_started_by_hand_restarts_with_the_last_parameters() {
+    for (host, uses_maintenance) in HOSTS.into_iter().flat_map(|it| [(it, false), (it, true)]) {
+        let moved = MoveByHand(host);
+        for steps in [&[moved, Change, Change, Manage][..], &[Change, moved, ChangeAndManage]] {
+            let it = Scenario::after(uses_maintenance, steps);
+            assert_eq!(it.cluster.running.first().unwrap().1, "web--web2", "{steps:?}\n{}", it.cluster.last_events(50));
+        }
+    }
+}
+
+#[test]
+fn a_start_needs_a_confirmation_if_the_old_definition_could_not_be_probed() {
+    let broken = [1, 5, 6].map(|code| [Break("gamma", code), Change]);
+    for fault in broken.into_iter().chain([[Hang("gamma"), Change], [Cleanup, ChangeWithout("gamma")]]) {
+        let steps = [&[StopByHand][..], &fault, &[Repair, Manage, RestartMembers, Cleanup]].concat();
+        let mut it = Scenario::after(true, &steps);
+        let note = it.cluster.summary("beta").resources.remove(0).note.unwrap_or_default();
+        assert!(note.contains("earlier definition on gamma"), "{fault:?}: {note}");
+        assert!(it.copies().is_empty() && !it.cluster.calls.contains_key("stop web on gamma"), "{fault:?}");
+        it.take(Confirm("gamma"));
+        assert_eq!(it.copies(), ["web--web1 on alpha"], "{fault:?}");
+    }
+}
+
+#[test]
+fn no_other_kind_of_change_hides_a_copy() {
+    let rule = "sets = [{ of = 'params', values = { file = 'new' }, rule = 'release eq new', score = 9 }]";
+    let moved = MoveByHand("gamma");
+    for (rest, steps) in [
+        ("", &[moved, Change, Declare][..]),
+        ("", &[moved, Hang("gamma"), Change, Declare]),
+        ("", &[moved, Break("gamma", 1), Cleanup, Change, Repair, Cleanup]),
+        ("", &[moved, Break("gamma", 5), RenameAndChange]),
+        ("", &[Change, MoveByHand("alpha"), Break("alpha", 1), Change]),
+        ("", &[ChangeAfterLeave("alpha"), Declare]),
+        ("", &[ChangeAfterLeave("alpha"), MoveByHand("alpha"), Change]),
+        (rule, &[moved, SetAttribute("gamma")]),
+    ] {
+        let mut it = Scenario::with("web", rest, true, &[steps, &[Repair, Manage, Cleanup]].concat());
+        if it.cluster.summary("beta").resources[0].wait_reason.is_some() {
+            [StopByHand, Confirm("alpha"), Confirm("gamma")].into_iter().for_each(|step| it.take(step));
+        }
+        assert_eq!(it.copies().len(), 1, "{steps:?}");
+    }
+}
+
+#[test]
+fn a_probe_that_began_before_the_end_of_maintenance_is_repeated() {
+    let mut it = Scenario::after(true, &[StopByHand, Hang("gamma"), Cleanup, Manage]);
+    it.cluster.hanging.clear();
+    assert!(it.cluster.work());
+    it.take(MoveByHand("gamma"));
+    assert_eq!(it.copies().len(), 1);
+}
+
+#[test]
+fn a_failed_service_shows_that_it_waits_for_a_confirmation() {
+    let mut it = Scenario::after(true, &[Change, Break("alpha", 5), Change]);
+    let web = it.cluster.summary("beta").resources.remove(0);
+    assert!(web.note.as_ref().is_some_and(|it| it.ends_with("cleanup web --on alpha")), "{web:?}");
+}
+
+#[test]
+fn an_instance_does_not_move_while_an_unmanaged_one_fills_the_limit() {
+    for unmanaged in ["beta", "gamma"] {
+        let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'\nclone-max = 1", true, &[]);
+        it.cluster.running = ["beta", "gamma"].map(|host| (node(host), "many--web0".to_owned())).into();
+        it.request("beta", node_mode(unmanaged, Some(config::NodeMode::Maintenance)));
+        [Cleanup, Manage].into_iter().for_each(|step| it.take(step));
+        assert_eq!(it.copies(), [format!("many--web0 on {unmanaged}")], "{}", it.cluster.last_events(30));
+    }
+}
+
+#[test]
+fn a_roll_out_does_not_observe_an_instance_that_does_not_run() {
+    let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'\nmin-healthy-time = '1m'", true, &[]);
+    it.request("beta", node_mode("gamma", Some(config::NodeMode::Standby)));
+    it.take(ChangeAndManage);
+    let procedures = it.cluster.summary("beta").procedures;
+    assert!(procedures[0].contains("observes the instance on alpha"), "{procedures:?}");
+}
+
+#[test]
+fn a_service_that_can_migrate_is_changed_despite_its_probes() {
+    let it = Scenario::with("web", "allow-migrate = true", true, &[Change, Manage]);
+    assert_eq!(it.copies(), ["web--web1 on alpha"]);
+}
+
+#[test]
+fn an_instance_does_not_start_next_to_a_copy_with_the_old_definition() {
+    for clone in ["[clones.all]\nresource = 'many'", "[clones.all]\nresource = 'many'\npromotable = true"] {
+        let mut it = Scenario::with("many", clone, true, &[]);
+        it.cluster.running.retain(|(host, _)| host.as_str() != "gamma");
+        [Cleanup, Break("gamma", 5), Change, Repair].into_iter().for_each(|step| it.take(step));
+        it.cluster.promoted.extend(it.cluster.running.first().filter(|_| clone.contains("promotable")).cloned());
+        let subject = AttributeTarget::Transient { node: node("alpha") };
+        let attribute = Attribute { subject, name: "master-many".to_owned(), value: Some("5".to_owned()) };
+        it.request("beta", ControlRequest::SetAttribute { attribute });
+        it.take(Manage);
+        assert!(it.cluster.running.iter().all(|(host, _)| host.as_str() != "gamma"), "{clone}");
+        it.take(Confirm("gamma"));
+        assert!(it.cluster.running.iter().any(|(host, _)| host.as_str() == "gamma"), "{clone}");
+    }
+}
+
+#[test]
+fn a_service_that_is_found_running_needs_no_confirmation() {
+    let it = Scenario::after(true, &[Break("gamma", 1), Change, Repair, Manage]);
+    assert_eq!(it.copies(), ["web--web1 on alpha"], "{}", it.cluster.last_events(50));
+}
+
+#[test]
+fn a_change_waits_only_until_its_probes_have_ended() {
+    let mut it = Scenario::after(true, &[]);
+    let text = it.cluster.disks[&node("beta")].text.replace("file = 0", "file = 1");
+    it.cluster.request("beta", apply(&text));
+    it.cluster.pass(Duration::from_secs(1));
+    assert_eq!(it.cluster.disks[&node("beta")].text, text);
+}
+
+#[test]
+fn no_change_of_parameters_hides_a_copy() {
+    let mut failures = Vec::new();
+    for seed in seeds(60) {
+        let mut random = fastrand::Rng::with_seed(seed);
+        let (uses_maintenance, mut steps) = (random.bool(), Vec::new());
+        // Requests go to beta.
+        let hosts = [(); 2].map(|()| ["alpha", "gamma", "far"][random.usize(..3)]);
+        for _ in 0..random.usize(2..9) {
+            let host = hosts[random.usize(..2)];
+            let usual = [MoveByHand(host), MoveByHand(host), Change, Change, Cleanup, Declare, Repair];
+            let faults = [Break(host, 1), Break(host, 5), Hang(host), ChangeWithout(host), ChangeAfterLeave(host)];
+            steps.extend(random.choice([&usual[..], &usual, &faults, &[RestartMembers]].concat()));
+        }
+        steps.extend([Repair, if random.bool() { Manage } else { ChangeAndManage }, Cleanup]);
+        let mut it = Scenario::after(uses_maintenance, &[]);
+        let run = std::panic::AssertUnwindSafe(|| steps.iter().for_each(|step| it.take(*step)));
+        if std::panic::catch_unwind(run).is_err() {
+            failures.push(format!("SEED={seed}: {uses_maintenance}, {steps:?}\n{}", it.cluster.last_events(70)));
+        }
+    }
+    assert!(failures.is_empty(), "{} scenarios failed\n{}", failures.len(), failures.join("\n"));
+}

@@ -224,6 +224,9 @@ pub struct History {
     /// `true` until the result of the probe that precedes a change of the definition. Its failure causes no stop.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_tentative_probe: bool,
+    /// Former definition of a service that an operator has declared to run with the new one, until probes show this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub before_adoption: Option<Box<Definition>>,
     /// `true` if a failed instance may be promoted: its probe has failed, or it was unmanaged. This ends with a
     /// result that shows its role, or when the cluster has its primaries on other nodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -347,6 +347,9 @@ impl Cib {
             self.status.nodes.doubt_pending_orders(&report.resource, node);
         }
         self.status.nodes.drop_ended_migrations(&report.resource);
+        if report.is_probe() && self.check_adoption(node, report) {
+            return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
+        }
         if may_be_outdated && self.history(node, &report.resource).is_some_and(|it| it.activity() == Activity::Inactive)
         {
             // The agent may have got an old definition, and people may have started the service with the new one.

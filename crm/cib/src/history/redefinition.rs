@@ -68,20 +68,44 @@ impl Cib {
     }
 
     /// Forgets with which definition an unmanaged instance was started: an operator declares that it runs as the
-    /// cluster file says. If no probe finds it so, it may still run as before.
+    /// cluster file says. [`Cib::check_adoption`] follows.
     pub(super) fn adopt(&mut self, node: &NodeId, id: &ResourceId) {
         let agent = self.definitions.resources.get(id.base_name()).cloned();
         self.notice_redefinition(node, id);
+        let was_unverifiable = self.is_unverifiable(id, node);
         let history = self.existing_history(node, id);
         // Only the daemon can start a changed program or container.
         let is_adoptable = |it: &mut Definition| !it.agent.is_inline() || agent.as_ref() == Some(&it.agent);
         let awaits_old_probe = history.is_redefined && history.pending.values().any(|it| it.key.interval.is_none());
         if !awaits_old_probe
-            && history.started.take_if(is_adoptable).is_some()
+            && let Some(former) = history.started.take_if(is_adoptable)
             && std::mem::take(&mut history.is_redefined)
         {
+            if !was_unverifiable {
+                history.before_adoption = Some(Box::new(former));
+            }
             self.mark_unverified(id, node, ProbeState::Unverifiable);
         }
+    }
+
+    /// Handles a recorded probe. If it has not found an adopted instance, this may still run as before. Returns `true`
+    /// if a probe with that definition is due now.
+    pub(super) fn check_adoption(&mut self, node: &NodeId, report: &ActionReport) -> bool {
+        let history = self.existing_history(node, &report.resource);
+        let Some(former) = history.before_adoption.take().filter(|_| history.activity() == Activity::Inactive) else {
+            return false;
+        };
+        if history.started.as_ref() != Some(&former) {
+            (history.started, history.runs_since) = (Some(Definition::clone(&former)), history.last_call());
+            history.before_adoption = Some(former);
+            history.records.clear();
+            return true;
+        }
+        // The instances of a unique clone share one entry, which this result cannot clear.
+        if !report.strict_outcome().is_agent_error() && self.config.resources.contains_key(&report.resource) {
+            self.mark_verified(&report.resource, node);
+        }
+        false
     }
 
     /// Sets [`History::is_redefined`] for a change that was made while the node was away, or the service was managed.
@@ -98,7 +122,9 @@ impl Cib {
             self.verify_complete_service(name);
         }
         for (on, id) in self.select_instances(name, |it| it.may_run() || !it.pending.is_empty()) {
-            self.existing_history(&on, &id).is_redefined |= on == *node;
+            let history = self.existing_history(&on, &id);
+            history.is_redefined |= on == *node;
+            history.before_adoption = None;
         }
     }
 
@@ -134,11 +160,11 @@ impl History {
     /// Returns the result to record for a failed tentative probe: the service was not found, and its agent does not
     /// work. The old release may be uninstalled, so the stop after a recorded failure would get the node fenced.
     pub(super) fn excuse_tentative_probe(&self, report: &ActionReport) -> Option<ActionReport> {
-        let shows_nothing = super::record::is_failure(report) && report.outcome != Outcome::FailedPromoted;
-        (self.has_tentative_probe && report.is_probe() && shows_nothing && !self.may_run()).then(|| ActionReport {
-            outcome: Outcome::NotRunning,
-            lacks_program: true,
-            ..report.clone()
-        })
+        let has_failed = super::record::is_failure(report) || report.outcome.is_agent_error() && self.may_run();
+        let is_tentative = self.has_tentative_probe && !self.may_run()
+            || self.before_adoption.as_deref().is_some_and(|it| self.started.as_ref() == Some(it))
+                && self.last_seen.is_stopped();
+        (is_tentative && report.is_probe() && has_failed && report.outcome != Outcome::FailedPromoted)
+            .then(|| ActionReport { outcome: Outcome::NotRunning, lacks_program: true, ..report.clone() })
     }
 }

@@ -60,7 +60,7 @@ impl Cib {
         nodes.find(|(_, state)| **state > ProbeState::Due).map(|(node, _)| self.describe_unverified_on(id, node))
     }
 
-    fn is_unverifiable(&self, id: &ResourceId, node: &NodeId) -> bool {
+    pub(super) fn is_unverifiable(&self, id: &ResourceId, node: &NodeId) -> bool {
         matches!(self.probe_state(id, node), Some(ProbeState::Unverifiable | ProbeState::UnverifiableReplica))
     }
 
@@ -294,7 +294,7 @@ impl Cib {
     }
 
     /// Records that the state of a service on a node is known now. While it is unmanaged, people can change it again.
-    fn mark_verified(&mut self, name: &ResourceId, node: &NodeId) {
+    pub(super) fn mark_verified(&mut self, name: &ResourceId, node: &NodeId) {
         self.set_probe_state(name, node, self.cluster().is_unmanaged(node, name).then_some(ProbeState::Due));
     }
 

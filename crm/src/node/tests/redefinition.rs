@@ -148,7 +148,11 @@ fn a_copy_that_was_started_by_hand_restarts_with_the_last_parameters() {
 #[test]
 fn a_start_needs_a_confirmation_if_the_old_definition_could_not_be_probed() {
     let broken = [1, 5, 6].map(|code| [Break("gamma", code), Change]);
-    for fault in broken.into_iter().chain([[Hang("gamma"), Change], [Cleanup, ChangeWithout("gamma")]]) {
+    for fault in broken.into_iter().chain([
+        [Hang("gamma"), Change],
+        [Cleanup, ChangeWithout("gamma")],
+        [Break("gamma", 5), RenameAndChange],
+    ]) {
         let steps = [&[StopByHand][..], &fault, &[Repair, Manage, RestartMembers, Cleanup]].concat();
         let mut it = Scenario::after(true, &steps);
         let note = it.cluster.summary("beta").resources.remove(0).note.unwrap_or_default();
@@ -218,8 +222,24 @@ fn a_roll_out_does_not_observe_an_instance_that_does_not_run() {
 }
 
 #[test]
-fn a_service_that_can_migrate_is_changed_despite_its_probes() {
-    let it = Scenario::with("web", "allow-migrate = true", true, &[Change, Manage]);
+fn a_declaration_is_checked_with_both_definitions() {
+    for (step, uses_maintenance) in
+        [Repair, StopByHand, MoveByHand("alpha")].into_iter().flat_map(|it| [(it, false), (it, true)])
+    {
+        let mut it = Scenario::after(uses_maintenance, &[Change, step, Declare, Declare]);
+        assert_eq!(it.cluster.nodes[&node("beta")].cib().describe_unverified(&resource("web")), None, "{step:?}");
+        it.take(Manage);
+        assert_eq!(it.copies(), ["web--web1 on alpha"], "{step:?}\n{}", it.cluster.last_events(50));
+    }
+}
+
+#[test]
+fn a_declaration_does_not_apply_to_a_probe_with_the_old_definition() {
+    let mut it = Scenario::after(true, &[Change, Hang("alpha")]);
+    for name in [None, Some(resource("web"))] {
+        it.request("beta", ControlRequest::Cleanup { resource: name, node: None });
+    }
+    [Repair, Manage].into_iter().for_each(|step| it.take(step));
     assert_eq!(it.copies(), ["web--web1 on alpha"]);
 }
 

@@ -4,10 +4,14 @@
 //! would keep all others stopped and lost nodes unfenced. Instead, the violating actions are removed, with all actions
 //! that wait for them and all that would stop a healthy resource without starting it again. The rest is audited again
 //! until no violation is left.
+//!
+//! The scheduler itself removes [blocked starts](remove_blocked_starts) in the same way, before any audit.
 
 use crate::audit::{Violation, audit};
 use crate::facts::Facts;
+use crate::graph::Carrier;
 use crate::index::ResourceIx;
+use crate::reason::Reason;
 use crate::role::Role;
 use crate::schedule::{Schedule, ScheduledAction, dependencies};
 use crate::situation::Situation;
@@ -65,6 +69,27 @@ pub fn remove_violations(situation: &Situation, facts: &Facts<'_>, mut schedule:
     schedule.actions.clear();
     mark_removed(&mut schedule, &whole, &(0..whole.len()).collect());
     SafeSchedule { schedule, refused }
+}
+
+/// Removes the starts of running resources whose probe has failed on a node in maintenance mode. They may run there
+/// too, and no stop can end this.
+pub(crate) fn remove_blocked_starts(facts: &Facts<'_>, schedule: &mut Schedule) {
+    let (actions, mut gone) = (&schedule.actions, BTreeSet::new());
+    for resource in &facts.resources {
+        let failed = resource.left_on.iter().filter(|(_, because)| *because != Reason::MigrationLeft);
+        let is_fenced =
+            |node| actions.iter().any(|it| it.carrier == Carrier::Fencing && it.node.as_ref() == Some(node));
+        if failed.map(|(node, _)| &facts[*node]).any(|it| it.maintenance && !is_fenced(&it.name)) {
+            let own = (0..actions.len()).filter(|at| actions[*at].resource.as_deref() == Some(resource.id.as_str()));
+            gone.extend(own.filter(|at| actions[*at].calls_agent(OperationName::Start)));
+        }
+    }
+    if !gone.is_empty() {
+        let whole = std::mem::take(&mut schedule.actions);
+        add_consequences(facts, &whole, &mut gone);
+        schedule.actions.extend((0..whole.len()).filter(|at| !gone.contains(at)).map(|at| whole[at].clone()));
+        mark_removed(schedule, &whole, &gone);
+    }
 }
 
 /// Extends the removed actions by all that need them and all that would stop a healthy resource without starting it

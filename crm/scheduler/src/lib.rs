@@ -83,6 +83,7 @@ fn plan_assignment(
 ) -> Schedule {
     let ordered = ordered_actions(facts, constraints, assignment);
     let mut schedule = schedule::write_schedule(facts, assignment, &ordered);
+    cut::remove_blocked_starts(facts, &mut schedule);
     schedule.warnings.extend(constraints.warnings.iter().cloned());
     schedule
 }

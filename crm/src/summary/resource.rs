@@ -218,6 +218,7 @@ pub(super) fn summarize_resource(
                     is_replaced
                         .then(|| "not promoted until all instances of its old definition have stopped".to_owned())
                 })
+                .or_else(|| unstoppable_note(cib, name, &places))
                 .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
                 .or_else(|| status_remark(cib, now, &places))
@@ -310,6 +311,20 @@ fn not_recovered_note(cib: &Cib, name: &ResourceId, places: &[KnownInstance<'_>]
                  resource cleanup {name}"
             )
         })
+    })
+}
+
+/// Explains why a failed probe on a node in maintenance mode prevents all starts of a resource.
+fn unstoppable_note(cib: &Cib, name: &ResourceId, places: &[KnownInstance<'_>]) -> Option<String> {
+    let mut failed = places
+        .iter()
+        .filter(|it| it.is_online() && it.history.activity() == Activity::Doubtful && it.history.runs_since == 0);
+    let node = failed.find(|it| cib.cluster().manages_nothing(it.node))?.node;
+    (!cib.definitions.may_run_everywhere(name)).then(|| {
+        format!(
+            "cannot start, restart or move: it may run on {node}, where it has failed in maintenance mode; correct the \
+             cause, then run: paceline resource cleanup {name}"
+        )
     })
 }
 

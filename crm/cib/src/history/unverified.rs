@@ -70,9 +70,9 @@ impl Cib {
         } else {
             format!("may have been started by hand on {node}, where it cannot be checked; repair its agent or")
         };
-        let name = id.base_name();
+        let (name, first) = (id.base_name(), if self.is_managed_anywhere(id) { "" } else { "manage it and " });
         format!(
-            "{id} {doubt} make sure that it is stopped there, then run: paceline resource cleanup {name} --on {node}"
+            "{id} {doubt} make sure that it is stopped there, then {first}run: paceline resource cleanup {name} --on {node}"
         )
     }
 

@@ -222,6 +222,18 @@ fn a_roll_out_does_not_observe_an_instance_that_does_not_run() {
 }
 
 #[test]
+fn a_restart_waits_while_a_probe_has_failed_on_a_node_in_maintenance() {
+    let mut it = Scenario::after(false, &[]);
+    it.request("beta", node_mode("gamma", Some(config::NodeMode::Maintenance)));
+    [Break("gamma", 1), Change, Manage].into_iter().for_each(|step| it.take(step));
+    let status = format!("{:?}", it.cluster.summary("beta"));
+    assert!(status.contains("cannot start, restart or move") && !status.contains("unsafe"), "{status}");
+    assert_eq!(it.copies(), ["web--web0 on alpha"]);
+    [Repair, Cleanup].into_iter().for_each(|step| it.take(step));
+    assert_eq!(it.copies(), ["web--web1 on alpha"]);
+}
+
+#[test]
 fn a_declaration_is_checked_with_both_definitions() {
     for (step, uses_maintenance) in
         [Repair, StopByHand, MoveByHand("alpha")].into_iter().flat_map(|it| [(it, false), (it, true)])

@@ -82,7 +82,7 @@ pub fn read_state(directory: &Path, key: &HostKey) -> Result<Option<Durable>> {
         bail!(damaged(&"the checksum is wrong"));
     }
     if let Some(sealed) = stored.durable.get(SECRETS).and_then(Value::as_str) {
-        let hint = "Restore the key. If other nodes have the state, you can instead delete";
+        let hint = "Restore the key. If other nodes have the state, you can instead delete it and";
         let secrets =
             key.open(sealed).map_err(|error| Misconfigured(format!("{error:#}. {hint} {}", path.display())))?;
         stored.durable[SECRETS] = serde_json::to_value(secrets)?;

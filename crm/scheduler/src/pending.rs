@@ -10,6 +10,8 @@
 //! |                        | some instances of a clone does not wait for the others                      |
 //! | a live migration       | a colocation, in either direction: the final node is not known yet          |
 //!
+//! Monitors and probes do not wait for those on other nodes.
+//!
 //! Indirect relations need no rule. If A must start before B and B before C, then B and C are stopped while A starts.
 //! The start of B waits for A, and the start of C follows that of B.
 
@@ -88,7 +90,11 @@ pub fn waiting_actions(
         }
         let resource = *by_id.get(action.resource.as_deref()?)?;
         let delays = |it: &&&PendingOperation| {
-            it.passing.is_none_or(|it| it == Passing::ExceptPromotion && action.is_operation(OperationName::Promote))
+            let are_monitors = it.operation == OperationName::Monitor && action.is_operation(OperationName::Monitor);
+            !are_monitors
+                && it
+                    .passing
+                    .is_none_or(|it| it == Passing::ExceptPromotion && action.is_operation(OperationName::Promote))
                 || action.node.as_ref() == Some(&facts[it.node].name)
         };
         if let Some(order) = same.get(facts[resource].base.as_str()).into_iter().flatten().find(delays) {

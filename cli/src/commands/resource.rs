@@ -118,6 +118,9 @@ pub(crate) enum RunningCommand {
         /// Delete only failures on this node
         #[arg(long, value_name = "NODE")]
         on: Option<NodeId>,
+        /// Confirm that the resource is stopped on this node, when `status` asks for this. If it is not, it can run twice
+        #[arg(long, requires_all = ["resource", "on"])]
+        confirm_stopped: bool,
         #[command(flatten)]
         how: RunOptions,
     },
@@ -284,7 +287,7 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             let (done, expected) = describe_result(&all, &state, ExpectedResult::Stopped);
             (role_request(&all, |_| Some(TargetRole::Stopped)), done, args.how, expected)
         }
-        RunningCommand::Cleanup { resource, on: node, how } => {
+        RunningCommand::Cleanup { resource, on: node, confirm_stopped, how } => {
             let what = resource.as_ref().map_or("all resources".to_owned(), ToString::to_string);
             let place = node.as_ref().map_or(String::new(), |node| format!(" on {node}"));
             let done = format!("the failures of {what}{place} are deleted, and the state is checked again");
@@ -294,7 +297,11 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
                 warn_of_adoption(&status, resource, node.as_ref(), context);
                 expected = runs_unless_disabled(&status, resource);
             }
-            (ControlRequest::Cleanup { resource, node }, done, how, expected)
+            let request = match (resource, node) {
+                (Some(resource), Some(node)) if confirm_stopped => ControlRequest::ConfirmStopped { resource, node },
+                (resource, node) => ControlRequest::Cleanup { resource, node },
+            };
+            (request, done, how, expected)
         }
     };
     how.request_or_preview(&mut client, &request, &done, expected, context)

@@ -11,10 +11,11 @@ use serde::{Deserialize, Serialize};
 pub const CLAIM_HEADER: &str = "paceline-client";
 
 /// Requests whose fields cannot contain secrets.
-const WITHOUT_SECRETS: [&str; 16] = [
+const WITHOUT_SECRETS: [&str; 17] = [
     "change-keys",
     "cleanup",
     "confirm-fenced",
+    "confirm-stopped",
     "delete-secret",
     "fence",
     "force-quorum",

@@ -264,6 +264,14 @@ pub enum ControlRequest {
         /// Name of the node; `None` for all.
         node: Option<NodeId>,
     },
+    /// Confirms that a resource is stopped on a node where the cluster cannot check it, and cleans it up there. If
+    /// this is false, the resource can run twice.
+    ConfirmStopped {
+        /// Name of the resource.
+        resource: ResourceId,
+        /// Name of the node.
+        node: NodeId,
+    },
     /// Restarts resources once: all of them, or none if one is refused.
     Restart {
         /// Name of the resource, or a list of names.

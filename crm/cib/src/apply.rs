@@ -332,7 +332,9 @@ impl Cib {
             CibChange::Record { node, incarnation, report, wall_ms } => {
                 Ok(self.record_result(node, *incarnation, report, *wall_ms, context.quorate))
             }
-            CibChange::Cleanup { resource, node } => self.cleanup(resource.as_ref(), node.as_ref()),
+            CibChange::Cleanup { resource, node, is_stopped } => {
+                self.cleanup(resource.as_ref(), node.as_ref(), *is_stopped)
+            }
             CibChange::Restart(resource) => self.request_restart(resource, context),
             // A request from an earlier view is ignored: the node may be back, and this view makes its own plan.
             CibChange::RequestFencing { view, .. } if *view != context.view => Ok(None),

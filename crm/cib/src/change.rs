@@ -54,6 +54,9 @@ pub enum CibChange {
         resource: Option<ResourceId>,
         /// Name of the node; `None` for all.
         node: Option<NodeId>,
+        /// `true` if an operator confirms that the resource is stopped on the node.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_stopped: bool,
     },
     /// Restarts resources once.
     Restart(api::ResourceList),

@@ -37,7 +37,7 @@ fn secret_uses(cib: &Cib) -> BTreeSet<(SecretId, SecretUser)> {
         uses.extend(names.map(|name| (name, SecretUser::Resource(id.clone()))));
     }
     for (id, history) in cib.status.nodes.values().flat_map(|node| &node.resources).filter(|(_, it)| it.may_run()) {
-        let names = history.started.iter().flat_map(Definition::secrets);
+        let names = history.started.iter().chain(history.before_adoption.as_deref()).flat_map(Definition::secrets);
         uses.extend(names.filter_map(|name| Some((name, SecretUser::Resource(id.base_name().parse().ok()?)))));
     }
     uses

@@ -160,7 +160,7 @@ fn what_was_promoted_before_its_failure_was_forgotten_keeps_others_from_it_until
     cib.apply(&from(2), &result(0, OperationName::Promote, Outcome::Ok, 2_000), QUORATE);
     assert!(cib.record_order(OrderId(3), &promote, None, QUORATE).is_err(), "it is promoted on alpha");
     cib.apply(&from(3), &result(0, OperationName::Monitor, Outcome::Error, 3_000), QUORATE);
-    cib.apply(&from(4), &CibChange::Cleanup { resource: None, node: None }, QUORATE);
+    cib.apply(&from(4), &CibChange::Cleanup { resource: None, node: None, is_stopped: false }, QUORATE);
     assert_eq!(cib.history(&node("alpha"), &web()).unwrap().activity(), Activity::Unknown);
     assert!(cib.record_order(OrderId(4), &promote, None, QUORATE).is_err(), "it may still be promoted there");
     cib.apply(&from(5), &result(0, OperationName::Monitor, Outcome::NotRunning, 4_000), QUORATE);
@@ -317,7 +317,7 @@ fn a_start_waits_if_a_node_has_left_without_its_last_probe() {
         assert!(cib.awaits_last_probes(&alpha));
         if is_probed {
             cib.apply(&from(1), &result(0, OperationName::Monitor, Outcome::NotRunning, 0), QUORATE);
-            cib.cleanup(None, None).unwrap();
+            cib.cleanup(None, None, false).unwrap();
             assert!(!cib.awaits_last_probes(&alpha), "its ring may be leaving already");
         }
         assert_eq!(begin(&mut cib, &[("beta", 2)]), [MemberChange::Left(alpha)]);
@@ -427,7 +427,7 @@ fn a_running_service_does_not_stop_because_a_probe_cannot_run() {
         let mut cib = cib();
         let before = if ran { Outcome::Ok } else { Outcome::NotRunning };
         cib.apply(&from(1), &result(0, OperationName::Monitor, before, 1_000), QUORATE);
-        cib.cleanup(Some(&web()), None).unwrap();
+        cib.cleanup(Some(&web()), None, false).unwrap();
         cib.apply(&from(2), &result(0, OperationName::Monitor, outcome, 2_000), QUORATE);
         assert_eq!(cib.history(&node("alpha"), &web()).unwrap().activity(), activity, "{ran} {outcome:?}");
     }

@@ -38,6 +38,7 @@ impl Node {
             )),
             ControlRequest::ForceQuorum { .. }
             | ControlRequest::Cleanup { .. }
+            | ControlRequest::ConfirmStopped { .. }
             | ControlRequest::Restart { .. }
             | ControlRequest::Fence { .. }
             | ControlRequest::ConfirmFenced { .. }

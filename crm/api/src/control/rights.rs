@@ -120,6 +120,7 @@ impl ControlRequest {
             ControlRequest::Override { edit: OverrideEdit::Ticket { .. } } => Right::Tickets,
             ControlRequest::Override { .. }
             | ControlRequest::Cleanup { .. }
+            | ControlRequest::ConfirmStopped { .. }
             | ControlRequest::Restart { .. }
             | ControlRequest::RunJob { .. }
             | ControlRequest::SuspendJob { .. }

@@ -377,11 +377,13 @@ impl Cib {
         ChangeNews::Recorded { node: node.clone(), report: report.clone() }
     }
 
-    /// Deletes failures and histories, so that resources are probed again. `None` selects all.
+    /// Deletes failures and histories, so that resources are probed again. `None` selects all. With `is_stopped`, an
+    /// operator confirms that they are stopped on this node.
     pub fn cleanup(
         &mut self,
         resource: Option<&ResourceId>,
         node: Option<&NodeId>,
+        is_stopped: bool,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         if let Some(node) = node {
             self.cluster().check_node(node)?;
@@ -397,10 +399,6 @@ impl Cib {
         let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
         let is_meant =
             |id: &ResourceId| wanted.as_ref().is_none_or(|all| all.iter().any(|it| it.as_str() == id.base_name()));
-        // By naming both, the operator confirms that the service is stopped where its agent cannot run.
-        if let Some(node) = node.filter(|_| resource.is_some()) {
-            cleaned |= self.confirm_stopped(node, is_meant);
-        }
         let (mut sent, mut adopted) = (Vec::new(), Vec::new());
         // The cluster never stops these, and their checks show no stop. So the operator confirms it.
         let mut confirmed =
@@ -429,6 +427,7 @@ impl Cib {
             }
         }
         adopted.iter().for_each(|(node, id)| self.adopt(node, id));
+        cleaned |= node.is_some_and(|node| is_stopped && self.confirm_stopped(node, is_meant));
         self.recheck_resources(&sent);
         Ok(cleaned.then(|| ChangeNews::Cleaned { resource: resource.cloned(), node: node.cloned() }))
     }

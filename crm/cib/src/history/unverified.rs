@@ -72,7 +72,8 @@ impl Cib {
         };
         let (name, first) = (id.base_name(), if self.is_managed_anywhere(id) { "" } else { "manage it and " });
         format!(
-            "{id} {doubt} make sure that it is stopped there, then {first}run: paceline resource cleanup {name} --on {node}"
+            "{id} {doubt} make sure that it is stopped there, then {first}run: paceline resource cleanup {name} \
+             --on {node} --confirm-stopped"
         )
     }
 
@@ -101,7 +102,7 @@ impl Cib {
                 let hint = match self.probe_state(name, node) {
                     Some(ProbeState::Unverifiable) => format!(
                         "first manage it, make sure that it is stopped there, and run: paceline resource cleanup {name} \
-                         --on {node}"
+                         --on {node} --confirm-stopped"
                     ),
                     _ => format!("fence {node}, or repair its agent and run: paceline resource cleanup {name}"),
                 };

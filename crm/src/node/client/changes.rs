@@ -23,7 +23,8 @@ pub(crate) fn checked_change(member: &Member, now: Moment, client: ClientId, req
         ControlRequest::Override { edit } => check_override(member, &edit).map(|()| CibChange::Override(edit)),
         ControlRequest::SetAttribute { attribute } => note_attribute(member, attribute),
         ControlRequest::Revoke(revocation) => revoke(member, revocation),
-        ControlRequest::Cleanup { resource, node } => cleanup(member, resource, node),
+        ControlRequest::Cleanup { resource, node } => cleanup(member, resource, node, false),
+        ControlRequest::ConfirmStopped { resource, node } => cleanup(member, Some(resource), Some(node), true),
         ControlRequest::Restart { resource } => {
             resource.names().iter().try_for_each(|it| check_restart(member, now, it))?;
             Ok(CibChange::Restart(resource))
@@ -215,7 +216,7 @@ pub(crate) fn set_attribute(
     member.submit(now, client, change)
 }
 
-fn cleanup(member: &Member, resource: Option<ResourceId>, node: Option<NodeId>) -> Checked {
+fn cleanup(member: &Member, resource: Option<ResourceId>, node: Option<NodeId>, is_stopped: bool) -> Checked {
     member.check_change_allowed()?;
     if let Some(resource) = &resource {
         member.cib().cluster().check_cleanup(resource)?;
@@ -223,7 +224,7 @@ fn cleanup(member: &Member, resource: Option<ResourceId>, node: Option<NodeId>) 
     if let Some(node) = &node {
         member.cib().cluster().check_node(node)?;
     }
-    Ok(CibChange::Cleanup { resource, node })
+    Ok(CibChange::Cleanup { resource, node, is_stopped })
 }
 
 fn check_restart(member: &Member, now: Moment, resource: &ResourceId) -> Result<(), RefusedChange> {

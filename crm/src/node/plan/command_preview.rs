@@ -48,7 +48,7 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
             cib.mark_confirmed_off(node, situation.wall_ms, None);
         }
         PreviewCommand::Cleanup { resource, node } => {
-            cib.cleanup(resource.as_ref(), node.as_ref())?;
+            cib.cleanup(resource.as_ref(), node.as_ref(), false)?;
             cib::resume_roll_outs(&mut cib, resource.as_ref());
             restore_known_state(&mut cib, situation.cib);
         }

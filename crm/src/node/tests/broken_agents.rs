@@ -3,7 +3,7 @@
 
 use super::THREE;
 use super::chaos::seeds;
-use super::cluster::{Cluster, apply, file, node, node_mode, resource, target_role};
+use super::cluster::{Cluster, apply, confirm_stopped, file, node, node_mode, resource, target_role};
 use super::remote::far;
 use crate::remote::RemoteInput;
 use api::control::ControlRequest;
@@ -356,10 +356,15 @@ fn a_start_waits_for_the_operator_if_the_agent_was_lost_in_maintenance() {
         let lost = [Manage(false), StopByHand, Break(host, NOT_FOUND), Manage(true), RestartMembers, Cleanup];
         let later = [KillDaemon(host), StopDaemon(host), RenameAndChange, RestartMembers];
         let (mut scenario, note) = Scenario::after(&[&lost[..], &later].concat());
-        assert!(note.ends_with(&format!("then run: paceline resource cleanup site --on {host}")), "{note}");
+        assert!(
+            note.ends_with(&format!("then run: paceline resource cleanup site --on {host} --confirm-stopped")),
+            "{note}"
+        );
         assert_eq!(scenario.cluster.summary("beta").resources[0].state.as_str(), "blocked");
-        for (name, on, copies) in [(Some("site"), None, 0), (None, Some(host), 0), (Some("site"), Some(host), 1)] {
-            scenario.request(ControlRequest::Cleanup { resource: name.map(resource), node: on.map(node) });
+        let cleanups = [(Some("site"), None), (None, Some(host)), (Some("site"), Some(host))]
+            .map(|(name, on)| (ControlRequest::Cleanup { resource: name.map(resource), node: on.map(node) }, 0));
+        for (request, copies) in cleanups.into_iter().chain([(confirm_stopped("site", host), 1)]) {
+            scenario.request(request);
             scenario.wait(20);
             assert_eq!(scenario.cluster.running.len(), copies, "{}", scenario.cluster.last_events(40));
         }
@@ -372,8 +377,8 @@ fn a_disabled_service_that_cannot_be_checked_is_not_shown_as_stopped() {
     use Step::{Break, Manage, StopByHand};
     let (mut scenario, _) = Scenario::after(&[Manage(false), StopByHand, Break("gamma", NOT_FOUND), Manage(true)]);
     scenario.cluster.change("beta", target_role("web", TargetRole::Stopped));
-    for (on, state) in [(None, "unknown"), (Some("gamma"), "stopped")] {
-        scenario.request(ControlRequest::Cleanup { resource: Some(resource("web")), node: on.map(node) });
+    for (on, state) in [("alpha", "unknown"), ("gamma", "stopped")] {
+        scenario.request(confirm_stopped("web", on));
         scenario.wait(20);
         let status = scenario.cluster.summary("beta");
         let differences = ExpectedResult::Stopped(resource("web")).differences(&status, &status);
@@ -397,7 +402,7 @@ fn a_probe_that_fails_in_maintenance_outlasts_its_node_and_its_resource() {
         for end in ends {
             let (scenario, note) = Scenario::after(&[&moved, end, &[Manage(true)]].concat());
             assert!(
-                note.ends_with(&format!("--on {host}")) && scenario.runs_on(host),
+                note.ends_with(&format!("--on {host} --confirm-stopped")) && scenario.runs_on(host),
                 "{end:?}: {note}\n{}",
                 scenario.cluster.last_events(90)
             );
@@ -417,7 +422,7 @@ fn a_service_that_was_deleted_in_maintenance_waits_under_its_next_name() {
         Delete,
         ManageAndRename(true),
     ]);
-    assert!(note.ends_with("--on gamma"), "{note}");
+    assert!(note.ends_with("--on gamma --confirm-stopped"), "{note}");
     let moved = [Maintenance("far", true), Maintenance("gamma", true), StopByHand, StartByHand("gamma")];
     let steps = moved.into_iter().chain([Break("gamma", NOT_EXECUTABLE), Delete, Maintenance("gamma", false)]);
     Scenario::run("far", false, &Vec::from_iter(steps.map(|it| (it, 1)))).unwrap();
@@ -440,7 +445,7 @@ fn a_clone_gets_no_further_instance_or_primary_than_it_may_have() {
         cluster.request("beta", apply(&text(true)));
         cluster.pass(Duration::from_secs(30));
         assert_eq!((cluster.running.len(), cluster.promoted.len()), (started, 0), "{options}");
-        cluster.request("beta", ControlRequest::Cleanup { resource: Some(resource("all")), node: Some(node("gamma")) });
+        cluster.request("beta", confirm_stopped("all", "gamma"));
         cluster.pass(Duration::from_secs(30));
         assert_eq!((cluster.running.len(), cluster.promoted.len()), (2, promoted), "{options}");
     }
@@ -464,7 +469,7 @@ fn a_confirmation_counts_for_a_node_in_maintenance_but_not_before_the_question()
     let (mut scenario, _) =
         Scenario::after(&[Maintenance("gamma", true), Manage(false), StopByHand, Break("gamma", NOT_FOUND), Cleanup]);
     for copies in [0, 1] {
-        scenario.request(ControlRequest::Cleanup { resource: Some(resource("web")), node: Some(node("gamma")) });
+        scenario.request(confirm_stopped("web", "gamma"));
         scenario.take(Manage(true));
         scenario.wait(20);
         assert_eq!(scenario.cluster.running.len(), copies);
@@ -611,7 +616,7 @@ fn a_start_waits_if_the_agent_was_missing_before_the_maintenance() {
     for (before, after) in cases {
         let (_, note) =
             Scenario::after(&[before, &[StopByHand, StartByHand("gamma")], after, &[Manage(true)]].concat());
-        assert!(note.ends_with("--on gamma"), "{before:?}: {note}");
+        assert!(note.ends_with("--on gamma --confirm-stopped"), "{before:?}: {note}");
     }
 }
 

@@ -972,3 +972,7 @@ impl Cluster {
         }
     }
 }
+
+pub(super) fn confirm_stopped(name: &str, on: &str) -> ControlRequest {
+    ControlRequest::ConfirmStopped { resource: resource(name), node: node(on) }
+}

@@ -3,7 +3,7 @@
 
 use super::THREE;
 use super::chaos::seeds;
-use super::cluster::{Cluster, apply, file, node, node_mode, resource};
+use super::cluster::{Cluster, apply, confirm_stopped, file, node, node_mode, resource};
 use super::remote::far;
 use crate::remote::RemoteInput;
 use Step::*;
@@ -87,7 +87,7 @@ impl Scenario {
     }
 
     fn take(&mut self, step: Step) {
-        let cleanup = |name: Option<_>, on: Option<_>| ControlRequest::Cleanup { resource: name, node: on.map(node) };
+        let cleanup = |resource| ControlRequest::Cleanup { resource, node: None };
         match step {
             StopByHand => self.cluster.running.clear(),
             MoveByHand(host) => self.cluster.running = [(node(host), format!("web--web{}", self.parameter))].into(),
@@ -101,15 +101,15 @@ impl Scenario {
             ChangeAfterLeave(host) => self.request(host, ControlRequest::Shutdown),
             Repair => (self.cluster.answers, self.cluster.hanging) = Default::default(),
             RestartMembers => THREE.iter().for_each(|it| self.cluster.kill_daemon(it)),
-            Cleanup => self.request("beta", cleanup(None, None)),
-            Declare => self.request("beta", cleanup(Some(resource(self.name)), None)),
+            Cleanup => self.request("beta", cleanup(None)),
+            Declare => self.request("beta", cleanup(Some(resource(self.name)))),
             SetAttribute(host) => {
                 let subject = AttributeTarget::Node { node: node(host) };
                 let attribute = Attribute { subject, name: "release".to_owned(), value: Some("new".to_owned()) };
                 self.request("beta", ControlRequest::SetAttribute { attribute });
             }
             RenameAndChange => self.name = "web--new",
-            Confirm(host) => self.request("beta", cleanup(Some(resource(self.name)), Some(host))),
+            Confirm(host) => self.request("beta", confirm_stopped(self.name, host)),
         }
         if matches!(step, ChangeWithout(_) | ChangeAfterLeave(_)) {
             self.cluster.pass_with_losses(Duration::from_secs(60));
@@ -198,7 +198,7 @@ fn a_probe_that_began_before_the_end_of_maintenance_is_repeated() {
 fn a_failed_service_shows_that_it_waits_for_a_confirmation() {
     let mut it = Scenario::after(true, &[Change, Break("alpha", 5), Change]);
     let web = it.cluster.summary("beta").resources.remove(0);
-    assert!(web.note.as_ref().is_some_and(|it| it.ends_with("cleanup web --on alpha")), "{web:?}");
+    assert!(web.note.as_ref().is_some_and(|it| it.ends_with("cleanup web --on alpha --confirm-stopped")), "{web:?}");
 }
 
 #[test]
@@ -234,11 +234,19 @@ fn a_restart_waits_while_a_probe_has_failed_on_a_node_in_maintenance() {
 }
 
 #[test]
+fn a_probe_that_hangs_on_one_node_delays_none_on_the_others() {
+    let mut it = Scenario::after(true, &[Hang("gamma"), Change]);
+    let before = it.cluster.ordered("beta", "probe web on alpha");
+    it.request("beta", ControlRequest::Cleanup { resource: None, node: None });
+    assert_eq!(it.cluster.ordered("beta", "probe web on alpha"), before + 1);
+}
+
+#[test]
 fn a_declaration_is_checked_with_both_definitions() {
     for (step, uses_maintenance) in
         [Repair, StopByHand, MoveByHand("alpha")].into_iter().flat_map(|it| [(it, false), (it, true)])
     {
-        let mut it = Scenario::after(uses_maintenance, &[Change, step, Declare, Declare]);
+        let mut it = Scenario::after(uses_maintenance, &[Change, step, Declare]);
         assert_eq!(it.cluster.nodes[&node("beta")].cib().describe_unverified(&resource("web")), None, "{step:?}");
         it.take(Manage);
         assert_eq!(it.copies(), ["web--web1 on alpha"], "{step:?}\n{}", it.cluster.last_events(50));

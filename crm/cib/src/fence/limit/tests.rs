@@ -127,9 +127,13 @@ fn a_cleanup_on_a_node_forgets_what_that_node_was_fenced_for() {
     let mut scenario = Scenario::new("");
     (0..3).for_each(|at| scenario.stop_fails(at, 1_000));
     (0..2).for_each(|at| assert!(scenario.fence(at, &[web()], 1_000)));
-    assert!(scenario.apply(&CibChange::Cleanup { resource: Some(web()), node: Some(node("alpha")) }));
+    assert!(scenario.apply(&CibChange::Cleanup {
+        resource: Some(web()),
+        node: Some(node("alpha")),
+        is_stopped: false
+    }));
     assert_eq!(scenario.cib.status.fenced_for.0[&web()].len(), 1);
     assert!(scenario.fence(2, &[web()], 1_000));
-    assert!(scenario.apply(&CibChange::Cleanup { resource: None, node: None }));
+    assert!(scenario.apply(&CibChange::Cleanup { resource: None, node: None, is_stopped: false }));
     assert!(scenario.cib.status.fenced_for.is_empty());
 }

@@ -173,6 +173,12 @@ impl RollOut {
         self.old.get(primitive) == Some(&None)
     }
 
+    /// Returns `true` if the roll-out is paused or rolled back.
+    #[must_use]
+    pub fn has_failed(&self) -> bool {
+        self.paused.is_some() || self.rolled_back.is_some()
+    }
+
     /// Returns the scheduler's input for a primitive of the clone.
     #[must_use]
     pub fn progress(&self, primitive: &ResourceId) -> RollOutProgress {

@@ -221,7 +221,8 @@ pub struct History {
     /// `true` from a change of a service that runs unmanaged, until a result shows it stopped.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_redefined: bool,
-    /// `true` until the result of the probe that precedes a change of the definition. Its failure causes no stop.
+    /// `true` until the result of a probe whose definition may not work: it is about to be replaced, or its roll-out
+    /// has failed. A failure of this probe causes no stop.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_tentative_probe: bool,
     /// Former definition of a service that an operator has declared to run with the new one, until probes show this.

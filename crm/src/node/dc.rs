@@ -374,7 +374,7 @@ impl DcState {
                 Progress::Foreseen
             }
             ChangeNews::Recorded { node, report }
-                if (report.is_probe() || report.name == config::OperationName::Stop)
+                if matches!(report.name, config::OperationName::Monitor | config::OperationName::Stop)
                     && member.cib().history(node, &report.resource).is_some_and(|it| it.records.is_empty()) =>
             {
                 self.engine.handle_news(news);

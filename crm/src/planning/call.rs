@@ -176,8 +176,8 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         history: Option<&History>,
         (at, place): (ResourceIx, NodeIx),
     ) -> bool {
-        let has_failed = |it: &cib::RollOut| it.paused.is_some() || it.rolled_back.is_some();
-        cib::roll_out_of(self.situation.cib, id).is_some_and(|(_, it)| !has_failed(it))
+        let is_tentative = history.is_some_and(|it| it.has_tentative_probe);
+        cib::roll_out_of(self.situation.cib, id).is_some_and(|(_, it)| is_tentative || !it.has_failed())
             && (history.is_some() || !self.facts[at].managed || self.facts[place].maintenance)
     }
 
@@ -206,6 +206,12 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             OperationName::Monitor if action.interval_ms == 0 => history.ran_when_last_known(),
             // While the service was unmanaged, an operator may have restarted it with the new parameters.
             OperationName::Monitor if history.released => false,
+            // A failed service that is unmanaged is still monitored.
+            OperationName::Monitor
+                if history.activity() == Activity::Doubtful && action.expected != ExpectedResult::NotRunning =>
+            {
+                !is_redefined()
+            }
             OperationName::Monitor | OperationName::Promote => runs && !is_redefined(),
             _ => false,
         };

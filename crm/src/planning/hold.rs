@@ -225,7 +225,7 @@ fn waits_for_probe(probes: &BTreeMap<&str, PlannedProbe<'_>>, kind: &ActionKind)
     Some((*at, why))
 }
 
-/// Returns a reason to wait if the action starts the monitor of a service that is managed again or adopted, and is
+/// Returns a reason to wait if the action starts the monitor of a service that is or was unmanaged, and is
 /// being probed. The monitor would count what people have changed as a failure.
 fn waits_for_release(
     situation: &Situation<'_>,
@@ -235,7 +235,7 @@ fn waits_for_release(
     let Operation { resource, node, .. } = performed(kind).filter(|it| it.interval.is_some())?;
     probes.get(resource.base_name())?;
     let history = situation.cib.history(node, resource)?;
-    (history.released && history.is_unconfirmed() || history.before_adoption.is_some())
+    ((history.released || situation.cib.probe_state(resource, node).is_some()) && history.is_unconfirmed())
         .then(|| format!("{resource} is still being probed on {node}"))
 }
 

@@ -170,6 +170,7 @@ pub(super) fn summarize_resource(
     });
     let state =
         if hidden.is_some() || seems_stopped && unverified.is_some() { ResourceCondition::Unknown } else { state };
+    let unstoppable = unstoppable_note(cib, name, &places);
     let wanted = wanted_instances(cib, now, name, schedule);
     ResourceSummary {
         lacks_promoted: promoted.is_empty()
@@ -182,7 +183,11 @@ pub(super) fn summarize_resource(
             .collect(),
         wanted,
         planned: schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default(),
-        wait_reason: schedule.and_then(|it| it.wait_reasons.get(name)).or(unverified.as_ref()).cloned(),
+        wait_reason: schedule
+            .and_then(|it| it.wait_reasons.get(name))
+            .or(unverified.as_ref())
+            .or(unstoppable.as_ref())
+            .cloned(),
         outage: None,
         address: if let AgentRef::Service(Service::Address(it)) = agent { Some(it.to_string()) } else { None },
         unit: if let AgentRef::Service(Service::Unit(it)) = agent { Some(it.clone()) } else { None },
@@ -218,7 +223,7 @@ pub(super) fn summarize_resource(
                     is_replaced
                         .then(|| "not promoted until all instances of its old definition have stopped".to_owned())
                 })
-                .or_else(|| unstoppable_note(cib, name, &places))
+                .or(unstoppable)
                 .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
                 .or_else(|| status_remark(cib, now, &places))

@@ -220,11 +220,11 @@ pub fn start_by_hand() -> Result<(), String> {
 
 /// Probes find a service that was started by hand with its old or its new parameters.
 pub fn start_by_hand_with_other_parameters() -> Result<(), String> {
-    let gone = "test ! -e @DIRECTORY@/../gone.$F || kill -9 $$";
+    let gone = "test ! -e @DIRECTORY@/../gone.$F ||";
     let file = "@DIRECTORY@/../up.$F.$PACELINE_NODE";
     let web = format!(
-        "[resources.web]\nstart = 'touch {file}'\nstop = '{gone}; rm -f {file}'\n\
-         check = '{gone}; test -e {file}'\nparams.F = 'zero'\nprefer.alpha = 10\n"
+        "[resources.web]\nstart = 'touch {file}'\nstop = '{gone} touch @DIRECTORY@/../stopped; rm -f {file}'\n\
+         check = '{gone} kill -9 $$; test -e {file}'\nparams.F = 'zero'\nprefer.alpha = 10\n"
     );
     with("", |sandbox| {
         sandbox.apply_services("beta", &web)?;
@@ -233,10 +233,10 @@ pub fn start_by_hand_with_other_parameters() -> Result<(), String> {
             "paceline resource update web F=one && paceline resource manage web && paceline wait",
             "paceline status | grep 'may still run with an earlier definition'",
             "for node in alpha beta gamma; do paceline resource cleanup web --on $node --confirm-stopped; done",
-            "! paceline events | grep 'fencing of' && paceline resource enable web --wait",
+            "test ! -e stopped && paceline resource enable web --wait",
             "paceline resource unmanage web --wait && paceline resource update web F=half && rm up.* && touch gone.one",
             "paceline resource cleanup web && paceline wait && paceline resource manage web && paceline wait",
-            "! paceline events | grep 'fencing of' && ! ls up.*",
+            "test ! -e stopped && ! ls up.*",
             "paceline resource cleanup web --on alpha --confirm-stopped --wait",
             "rm gone.one && paceline resource update web F=one --wait",
             "paceline wait web started && paceline resource unmanage web --wait && mv up.one.alpha up.one.gamma",

@@ -258,6 +258,9 @@ impl Cib {
         if report.outcome == Outcome::TimedOut && report.order.is_some_and(over) {
             return None;
         }
+        if self.history(node, &report.resource).is_some_and(|it| it.is_from_former_monitor(report)) {
+            return None;
+        }
         if report.order.is_some_and(is_manual_order) && is_failure(report) {
             return Some(self.record_manual_failure(node, report));
         }
@@ -283,7 +286,8 @@ impl Cib {
         }
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);
-        let excused = report.is_probe() && without_quorum;
+        let is_outdated = pending.is_some_and(|it| it.is_outdated);
+        let excused = report.is_probe() && without_quorum || is_outdated && report.outcome == Outcome::NotRunning;
         let released = self.history(node, &report.resource).is_some_and(|history| history.released);
         let stopped_by_hand =
             released && report.name == OperationName::Monitor && report.outcome == Outcome::NotRunning;
@@ -299,8 +303,8 @@ impl Cib {
         let was_sent = self.status.nodes.was_sent_to(&report.resource, node);
         let may_be_outdated = self.history(node, &report.resource).is_some_and(|it| {
             let was_unmanaged = || it.ran_when_last_known() && self.probe_state(&report.resource, node).is_some();
-            (report.is_probe() || report.name == OperationName::Stop)
-                && (it.is_redefined || was_unmanaged() || pending.is_some_and(|it| it.is_outdated))
+            let is_single = report.is_probe() || report.name == OperationName::Stop;
+            (is_single && (it.is_redefined || was_unmanaged()) || is_outdated)
                 && self.definitions.is_probed(&report.resource, node)
         });
         self.status.calls += 1;
@@ -354,7 +358,7 @@ impl Cib {
         {
             // The agent may have got an old definition, and people may have started the service with the new one.
             self.probe_again(node, &report.resource);
-        } else {
+        } else if !self.probe_rejected_definition(node, report) {
             self.existing_history(node, &report.resource).has_tentative_probe &= !report.is_probe();
             self.verify(node, report);
         }
@@ -445,6 +449,13 @@ impl History {
     /// Returns `true` if the resource ran, its results were deleted since, and no probe followed.
     pub fn ran_when_last_known(&self) -> bool {
         self.is_unconfirmed() || self.activity() == Activity::Unknown && self.runs_since != 0
+    }
+
+    /// Returns `true` if a recurring monitor reports a change after its record was deleted for a probe. It may have an
+    /// old definition, so only the probe and the monitor that replaces it count.
+    fn is_from_former_monitor(&self, report: &ActionReport) -> bool {
+        let is_recorded = self.records.iter().any(|it| it.report.interval == report.interval);
+        report.order.is_none() && report.interval.is_some() && !is_recorded
     }
 
     /// Updates [`History::last_seen`]. Turns the result of a monitor into a failure if it would count as "stopped", but

@@ -76,11 +76,13 @@ impl Cib {
         let history = self.existing_history(node, id);
         // Only the daemon can start a changed program or container.
         let is_adoptable = |it: &mut Definition| !it.agent.is_inline() || agent.as_ref() == Some(&it.agent);
-        let awaits_old_probe = history.is_redefined && history.pending.values().any(|it| it.key.interval.is_none());
-        if !awaits_old_probe
+        // The result of a pending probe needs the definition that it has used.
+        let awaits_probe = history.pending.values().any(|it| it.key.interval.is_none());
+        if !awaits_probe
             && let Some(former) = history.started.take_if(is_adoptable)
             && std::mem::take(&mut history.is_redefined)
         {
+            history.pending.values_mut().for_each(|it| it.is_outdated = true);
             if !was_unverifiable {
                 history.before_adoption = Some(Box::new(former));
             }
@@ -106,6 +108,21 @@ impl Cib {
             self.mark_verified(&report.resource, node);
         }
         false
+    }
+
+    /// Handles a recorded result. After a failed roll-out, probes use the old definition, but people may have started
+    /// the new one. Returns `true` if a probe with that is due now.
+    pub(super) fn probe_rejected_definition(&mut self, node: &NodeId, report: &ActionReport) -> bool {
+        let id = &report.resource;
+        let is_due = report.is_probe()
+            && report.strict_outcome() == Outcome::NotRunning
+            && self.probe_state(id, node).is_some()
+            && crate::roll_out_of(self, id).is_some_and(|(_, it)| it.has_failed())
+            && !std::mem::replace(&mut self.existing_history(node, id).has_tentative_probe, true);
+        if is_due {
+            self.probe_again(node, id);
+        }
+        is_due
     }
 
     /// Sets [`History::is_redefined`] for a change that was made while the node was away, or the service was managed.
@@ -160,7 +177,7 @@ impl History {
     /// Returns the result to record for a failed tentative probe: the service was not found, and its agent does not
     /// work. The old release may be uninstalled, so the stop after a recorded failure would get the node fenced.
     pub(super) fn excuse_tentative_probe(&self, report: &ActionReport) -> Option<ActionReport> {
-        let has_failed = super::record::is_failure(report) || report.outcome.is_agent_error() && self.may_run();
+        let has_failed = super::record::is_failure(report) || report.outcome.is_agent_error();
         let is_tentative = self.has_tentative_probe && !self.may_run()
             || self.before_adoption.as_deref().is_some_and(|it| self.started.as_ref() == Some(it))
                 && self.last_seen.is_stopped();

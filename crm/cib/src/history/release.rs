@@ -9,7 +9,7 @@
 //! If such a probe cannot run the agent, the state of the service is unknown; see [`super::unverified`].
 
 use crate::{Activity, Cib, CibChange, Cluster, History, ProbeState};
-use config::{NodeId, Renames, ResourceId};
+use config::{NodeId, OperationName, Renames, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -171,7 +171,13 @@ impl Cib {
                 self.notice_redefinition(node, id);
             }
             match self.status.nodes.get_mut(node).and_then(|status| status.resources.get_mut(id)) {
-                Some(history) if history.activity() == Activity::Active => history.released = true,
+                Some(history) if history.activity() == Activity::Active => {
+                    history.released = true;
+                    // Only a successful probe shows whether new parameters need a restart.
+                    if history.records.iter().any(|it| it.report.is_probe() && it.is_failure()) {
+                        self.probe_again(node, id);
+                    }
+                }
                 _ => self.probe_again(node, id),
             }
         }
@@ -188,7 +194,10 @@ impl Cib {
     /// A failed instance gets no probe, so its role becomes unknown.
     pub(crate) fn probe_again(&mut self, node: &NodeId, id: &ResourceId) {
         let Some(history) = self.status.nodes.get_mut(node).and_then(|it| it.resources.get_mut(id)) else { return };
-        history.pending.values_mut().for_each(|it| it.is_outdated = true);
+        history
+            .pending
+            .values_mut()
+            .for_each(|it| it.is_outdated = matches!(it.key.name, OperationName::Monitor | OperationName::Stop));
         history.has_unknown_role |= history.activity() == Activity::Doubtful;
         // The record of a live migration may be the only trace of the service.
         if history.activity() == Activity::Inactive && history.pending.is_empty() && !history.has_sent() {

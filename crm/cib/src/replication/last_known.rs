@@ -53,7 +53,7 @@ impl History {
 
     /// Returns `true` if there is no result, or a probe must confirm it.
     pub(crate) fn lacks_probe_result(&self) -> bool {
-        self.activity() == Activity::Unknown || self.is_unconfirmed()
+        self.activity() == Activity::Unknown || self.is_unconfirmed() || self.pending.values().any(|it| it.is_outdated)
     }
 
     /// Returns `true` if the service runs, is being started, or was not found stopped since it ran.

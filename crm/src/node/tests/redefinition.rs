@@ -175,6 +175,7 @@ fn no_other_kind_of_change_hides_a_copy() {
         ("", &[Change, MoveByHand("alpha"), Break("alpha", 1), Change]),
         ("", &[ChangeAfterLeave("alpha"), Declare]),
         ("", &[ChangeAfterLeave("alpha"), MoveByHand("alpha"), Change]),
+        ("", &[Hang("alpha"), Declare, Declare, Repair, Change]),
         (rule, &[moved, SetAttribute("gamma")]),
     ] {
         let mut it = Scenario::with("web", rest, true, &[steps, &[Repair, Manage, Cleanup]].concat());
@@ -239,6 +240,33 @@ fn a_probe_that_hangs_on_one_node_delays_none_on_the_others() {
     let before = it.cluster.ordered("beta", "probe web on alpha");
     it.request("beta", ControlRequest::Cleanup { resource: None, node: None });
     assert_eq!(it.cluster.ordered("beta", "probe web on alpha"), before + 1);
+}
+
+#[test]
+fn a_recurring_monitor_with_the_old_definition_replaces_no_probe() {
+    let it = Scenario::with("web", "monitor = '1h'", false, &[Change, MoveByHand("alpha"), ChangeAndManage]);
+    assert_eq!(it.copies(), ["web--web2 on alpha"]);
+
+    let failed = [Change, Break("alpha", 1), Cleanup, Repair, Manage];
+    assert_eq!(Scenario::with("web", "monitor = '1s'", false, &failed).copies(), ["web--web1 on alpha"]);
+
+    // The monitor is running when the cleanup comes.
+    let mut it = Scenario::with("web", "monitor = '1s'", false, &[Change, Hang("alpha"), MoveByHand("alpha")]);
+    [Declare, Repair, Manage].into_iter().for_each(|step| it.take(step));
+    assert_eq!(it.copies(), ["web--web1 on alpha"]);
+    assert!(it.cluster.summary("beta").failures.is_empty(), "{}", it.cluster.last_events(60));
+}
+
+#[test]
+fn a_paused_roll_out_finds_an_instance_that_was_restarted_by_hand() {
+    let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'", true, &[Manage]);
+    it.cluster.failing.insert("start many".to_owned());
+    it.take(ChangeAndManage);
+    it.cluster.failing.clear();
+    it.apply_file(false);
+    [MoveByHand("gamma"), Manage].into_iter().for_each(|step| it.take(step));
+    assert!(it.cluster.disks[&node("beta")].roll_outs.values().any(cib::RollOut::has_failed));
+    assert_eq!(it.copies().iter().filter(|it| it.ends_with("gamma")).count(), 1, "{:?}", it.copies());
 }
 
 #[test]
@@ -310,10 +338,11 @@ fn no_change_of_parameters_hides_a_copy() {
             steps.extend(random.choice([&usual[..], &usual, &faults, &[RestartMembers]].concat()));
         }
         steps.extend([Repair, if random.bool() { Manage } else { ChangeAndManage }, Cleanup]);
-        let mut it = Scenario::after(uses_maintenance, &[]);
+        let monitor = ["monitor = '1s'", "monitor = '10s'", "monitor = '1h'"][random.usize(..3)];
+        let mut it = Scenario::with("web", monitor, uses_maintenance, &[]);
         let run = std::panic::AssertUnwindSafe(|| steps.iter().for_each(|step| it.take(*step)));
         if std::panic::catch_unwind(run).is_err() {
-            failures.push(format!("SEED={seed}: {uses_maintenance}, {steps:?}\n{}", it.cluster.last_events(70)));
+            failures.push(format!("SEED={seed}: {uses_maintenance}, {steps:?}\n{}", it.cluster.last_events(200)));
         }
     }
     assert!(failures.is_empty(), "{} scenarios failed\n{}", failures.len(), failures.join("\n"));

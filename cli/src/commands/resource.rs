@@ -118,7 +118,7 @@ pub(crate) enum RunningCommand {
         /// Delete only failures on this node
         #[arg(long, value_name = "NODE")]
         on: Option<NodeId>,
-        /// Confirm that the resource is stopped on this node, when `status` asks for this. If it is not, it can run twice
+        /// Confirm that the resource is stopped on this node. If this is false, it can run twice
         #[arg(long, requires_all = ["resource", "on"])]
         confirm_stopped: bool,
         #[command(flatten)]

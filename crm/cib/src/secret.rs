@@ -28,7 +28,7 @@ impl Definition {
     }
 }
 
-/// Returns the users of secrets, including services that may still run with an earlier definition.
+/// Returns the users of secrets, including services that may run with another definition.
 fn secret_uses(cib: &Cib) -> BTreeSet<(SecretId, SecretUser)> {
     let mut uses = cib.config.secret_uses();
     uses.extend(cib.definitions.secret_uses());

@@ -449,7 +449,7 @@ pub struct PendingOrder {
     /// Set if the service may have arrived by migration since the order. A "not running" result is then inconclusive.
     #[serde(default)]
     pub doubted: bool,
-    /// `true` if another probe became due meanwhile. People may have started the service after the agent has checked it.
+    /// `true` if another probe became due meanwhile. People may have started the service since its check.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_outdated: bool,
 }

@@ -453,3 +453,16 @@ fn a_failed_service_counts_as_mended_only_after_a_start() {
         assert_eq!(is_mended(&cib), mended, "after {name:?}");
     }
 }
+
+#[test]
+fn a_monitor_from_before_a_cleanup_does_not_replace_the_probe() {
+    let mut cib = cib();
+    cib.apply(&from(1), &result(0, OperationName::Start, Outcome::Ok, 1_000), QUORATE);
+    cib.cleanup(None, None, false).unwrap();
+    let mut late = result(0, OperationName::Monitor, Outcome::NotRunning, 2_000);
+    if let CibChange::Record { report, .. } = &mut late {
+        (report.order, report.interval) = (None, Some(Duration::from_secs(10)));
+    }
+    cib.apply(&from(2), &late, QUORATE);
+    assert!(cib.history(&node("alpha"), &web()).unwrap().is_unconfirmed());
+}

@@ -48,10 +48,13 @@ impl LocalExecutor {
             let guest = member.cib().config.guests().find(|(_, runs_guest)| **runs_guest == resource);
             member.effects.extend(guest.map(|(guest, _)| Effect::GuestCredential(guest.clone())));
         }
-        // After the cleanup of a service that has ended, no stop follows that would end its monitors.
+        // The DC cannot cancel monitors whose records were deleted for this probe.
         let history =
             member.cib().history(&member.me, &member.cib().durable.service_names.resource_of(&operation.resource));
-        if operation.is_probe() && history.is_some_and(|it| it.records.is_empty() && it.pending.len() == 1) {
+        if operation.is_probe()
+            && history
+                .is_some_and(|it| it.records.iter().all(cib::OperationRecord::is_unconfirmed) && it.pending.len() == 1)
+        {
             for interval in self.executor.monitors_of(&operation.resource) {
                 let resource = operation.resource.clone();
                 self.step(member, now, resource_agents::Input::CancelMonitor { resource, interval });

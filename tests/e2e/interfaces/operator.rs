@@ -231,7 +231,7 @@ pub fn start_by_hand_with_other_parameters() -> Result<(), String> {
         let steps = [
             "paceline resource disable web --wait && paceline resource unmanage web --wait && touch gone.zero",
             "paceline resource update web F=one && paceline resource manage web && paceline wait",
-            "paceline status | grep 'may still run with an earlier definition'",
+            "paceline status | grep 'may run with another definition'",
             "for node in alpha beta gamma; do paceline resource cleanup web --on $node --confirm-stopped; done",
             "test ! -e stopped && paceline resource enable web --wait",
             "paceline resource unmanage web --wait && paceline resource update web F=half && rm up.* && touch gone.one",

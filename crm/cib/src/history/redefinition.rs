@@ -114,13 +114,17 @@ impl Cib {
     /// the new one. Returns `true` if a probe with that is due now.
     pub(super) fn probe_rejected_definition(&mut self, node: &NodeId, report: &ActionReport) -> bool {
         let id = &report.resource;
-        let is_due = report.is_probe()
-            && report.strict_outcome() == Outcome::NotRunning
-            && self.probe_state(id, node).is_some()
-            && crate::roll_out_of(self, id).is_some_and(|(_, it)| it.has_failed())
-            && !std::mem::replace(&mut self.existing_history(node, id).has_tentative_probe, true);
+        let has_failed = || crate::roll_out_of(self, id).is_some_and(|(_, it)| it.has_failed());
+        if !(report.is_probe() && self.probe_state(id, node) >= Some(ProbeState::Due) && has_failed()) {
+            return false;
+        }
+        let history = self.existing_history(node, id);
+        let is_due = !history.has_tentative_probe && report.strict_outcome() == Outcome::NotRunning;
         if is_due {
+            history.has_tentative_probe = true;
             self.probe_again(node, id);
+        } else if history.has_tentative_probe && report.strict_outcome().is_agent_error() {
+            self.mark_unverified(id, node, ProbeState::Unverifiable);
         }
         is_due
     }

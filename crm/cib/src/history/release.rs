@@ -173,8 +173,12 @@ impl Cib {
             match self.status.nodes.get_mut(node).and_then(|status| status.resources.get_mut(id)) {
                 Some(history) if history.activity() == Activity::Active => {
                     history.released = true;
-                    // Only a successful probe shows whether new parameters need a restart.
-                    if history.records.iter().any(|it| it.report.is_probe() && it.is_failure()) {
+                    // A monitor that runs reports only changes. A failed probe hides a change of parameters.
+                    if history
+                        .records
+                        .iter()
+                        .any(|it| it.report.interval.is_some() || it.report.is_probe() && it.is_failure())
+                    {
                         self.probe_again(node, id);
                     }
                 }
@@ -203,6 +207,7 @@ impl Cib {
         if history.activity() == Activity::Inactive && history.pending.is_empty() && !history.has_sent() {
             history.records.clear();
         } else if let Some(record) = history.last_known_record(id) {
+            history.kept_since_ms = history.changed_ms();
             history.records = vec![record];
         }
     }

@@ -66,7 +66,7 @@ impl Cib {
 
     fn describe_unverified_on(&self, id: &ResourceId, node: &NodeId) -> String {
         let doubt = if self.is_unverifiable(id, node) {
-            format!("may still run with an earlier definition on {node}, where it was unmanaged;")
+            format!("may run with another definition on {node}, where it was unmanaged;")
         } else {
             format!("may have been started by hand on {node}, where it cannot be checked; repair its agent or")
         };
@@ -132,9 +132,10 @@ impl Cib {
                 && self.online_incarnation(node).is_some()
                 && self.definitions.is_probed(id, node)
         });
+        due.iter().for_each(|(node, id)| self.notice_redefinition(node, id));
         due.retain(|(node, id)| match renames.get(id.base_name()).unwrap_or(id) {
             later if next.resources.contains_key(later.base_name()) => self.lowers_limits(id, &definitions, later),
-            _ => !self.history(node, id).is_some_and(History::may_run) && !self.runs_completely(id),
+            _ => self.history(node, id).is_none_or(|it| !it.may_run() || it.is_redefined) && !self.runs_completely(id),
         });
         due.iter().for_each(|(node, id)| self.probe_unmanaged(node, id));
         due.into_iter().collect()

@@ -644,6 +644,7 @@ impl Cluster {
         let whats = [format!("{action} {name}"), format!("{action} {name} on {}", running.node)];
         self.calls.extend(whats.clone().map(|what| (what, env.clone())));
         let fails = whats.iter().any(|what| self.failing.contains(what))
+            || env.contains_key("OCF_RESKEY_file") && self.failing.contains(&format!("{action} {real}"))
             || action == "start" && running.invocation.env.get("OCF_RESKEY_ip").is_some_and(|ip| ip == "0");
         let code = match action {
             _ if fails => 1,

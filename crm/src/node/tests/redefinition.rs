@@ -156,7 +156,7 @@ fn a_start_needs_a_confirmation_if_the_old_definition_could_not_be_probed() {
         let steps = [&[StopByHand][..], &fault, &[Repair, Manage, RestartMembers, Cleanup]].concat();
         let mut it = Scenario::after(true, &steps);
         let note = it.cluster.summary("beta").resources.remove(0).note.unwrap_or_default();
-        assert!(note.contains("earlier definition on gamma"), "{fault:?}: {note}");
+        assert!(note.contains("another definition on gamma"), "{fault:?}: {note}");
         assert!(it.copies().is_empty() && !it.cluster.calls.contains_key("stop web on gamma"), "{fault:?}");
         it.take(Confirm("gamma"));
         assert_eq!(it.copies(), ["web--web1 on alpha"], "{fault:?}");
@@ -258,15 +258,34 @@ fn a_recurring_monitor_with_the_old_definition_replaces_no_probe() {
 }
 
 #[test]
-fn a_paused_roll_out_finds_an_instance_that_was_restarted_by_hand() {
-    let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'", true, &[Manage]);
-    it.cluster.failing.insert("start many".to_owned());
+fn a_paused_roll_out_starts_no_instance_next_to_one_that_was_restarted_by_hand() {
+    for has_broken_probe in [false, true] {
+        let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'", true, &[Manage]);
+        it.cluster.failing.insert("start many".to_owned());
+        it.take(ChangeAndManage);
+        it.cluster.failing.clear();
+        it.apply_file(false);
+        it.cluster.running.retain(|(host, _)| host.as_str() != "gamma");
+        it.cluster.running.insert((node("gamma"), "many--web1".to_owned()));
+        it.cluster.failing.extend(has_broken_probe.then(|| "check many--web1".to_owned()));
+        it.take(Manage);
+        assert!(it.cluster.disks[&node("beta")].roll_outs.values().any(cib::RollOut::has_failed));
+        assert_eq!(it.copies().iter().filter(|it| it.ends_with("gamma")).count(), 1, "{:?}", it.copies());
+    }
+}
+
+#[test]
+fn a_deleted_service_is_found_after_a_restart_by_hand() {
+    let mut it = Scenario::with("web", "monitor = '1h'", false, &[Change, MoveByHand("alpha")]);
+    it.request("beta", apply(&file(THREE, &far())));
     it.take(ChangeAndManage);
-    it.cluster.failing.clear();
-    it.apply_file(false);
-    [MoveByHand("gamma"), Manage].into_iter().for_each(|step| it.take(step));
-    assert!(it.cluster.disks[&node("beta")].roll_outs.values().any(cib::RollOut::has_failed));
-    assert_eq!(it.copies().iter().filter(|it| it.ends_with("gamma")).count(), 1, "{:?}", it.copies());
+    assert_eq!(it.copies(), ["web--web2 on alpha"]);
+}
+
+#[test]
+fn the_first_crash_after_an_unmanaged_period_is_a_failure() {
+    let mut it = Scenario::with("web", "monitor = '1s'", false, &[Manage, StopByHand]);
+    assert_eq!(it.cluster.summary("beta").failures.len(), 1);
 }
 
 #[test]

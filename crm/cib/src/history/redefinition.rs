@@ -5,7 +5,7 @@
 //! The same holds if a rule changes the parameters, because no probe can precede that.
 
 use crate::{Activity, Cib, Definition, History, LastProbes, NodeState, ProbeState};
-use config::{Config, NodeId, ResourceId};
+use config::{Config, NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,16 +14,13 @@ use std::collections::{BTreeMap, BTreeSet};
 pub type ParameterDigests = BTreeMap<ResourceId, BTreeMap<NodeId, String>>;
 
 impl Cib {
-    /// Returns the primitives that must be probed before `next` replaces the cluster file.
+    /// Returns the primitives that must be probed before `next` replaces the cluster file. Those that it removes
+    /// count too, because they may return with another definition.
     pub fn unverified_changes(&self, next: &Config) -> BTreeSet<ResourceId> {
-        let all = self.config.resources.iter().filter(|(name, _)| !self.unverified_nodes(name).is_empty());
-        let changed = all.filter(|(name, _)| !self.config.has_same_service(next, name.as_str()));
-        let added = next.resources.iter().filter(|(name, _)| !self.config.resources.contains_key(*name));
         let renames = LazyCell::new(|| self.renamed_by(next));
-        // The same file may rename and change a resource.
-        let is_replaced = |name, agent| added.clone().any(|(_, it)| it == agent) && !renames.contains_key(name);
-        let kept = changed.filter(|&(name, agent)| next.resources.contains_key(name) || is_replaced(name, agent));
-        kept.map(|(name, _)| name.clone()).collect()
+        let all = self.config.resources.keys().filter(|name| !self.unverified_nodes(name).is_empty());
+        let changed = all.filter(|name| !self.config.has_same_service(next, name.as_str()));
+        changed.filter(|name| !renames.contains_key(*name)).cloned().collect()
     }
 
     /// Returns `true` while a probe that must precede the change of a primitive has no result.
@@ -115,15 +112,19 @@ impl Cib {
     pub(super) fn probe_rejected_definition(&mut self, node: &NodeId, report: &ActionReport) -> bool {
         let id = &report.resource;
         let has_failed = || crate::roll_out_of(self, id).is_some_and(|(_, it)| it.has_failed());
-        if !(report.is_probe() && self.probe_state(id, node) >= Some(ProbeState::Due) && has_failed()) {
+        if !(report.name == OperationName::Monitor
+            && self.probe_state(id, node) >= Some(ProbeState::Due)
+            && has_failed())
+        {
             return false;
         }
         let history = self.existing_history(node, id);
-        let is_due = !history.has_tentative_probe && report.strict_outcome() == Outcome::NotRunning;
+        let is_due =
+            report.is_probe() && !history.has_tentative_probe && report.strict_outcome() == Outcome::NotRunning;
         if is_due {
             history.has_tentative_probe = true;
             self.probe_again(node, id);
-        } else if history.has_tentative_probe && report.strict_outcome().is_agent_error() {
+        } else if history.activity() == Activity::Doubtful || report.strict_outcome().is_agent_error() {
             self.mark_unverified(id, node, ProbeState::Unverifiable);
         }
         is_due

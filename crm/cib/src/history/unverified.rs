@@ -132,10 +132,9 @@ impl Cib {
                 && self.online_incarnation(node).is_some()
                 && self.definitions.is_probed(id, node)
         });
-        due.iter().for_each(|(node, id)| self.notice_redefinition(node, id));
         due.retain(|(node, id)| match renames.get(id.base_name()).unwrap_or(id) {
             later if next.resources.contains_key(later.base_name()) => self.lowers_limits(id, &definitions, later),
-            _ => self.history(node, id).is_none_or(|it| !it.may_run() || it.is_redefined) && !self.runs_completely(id),
+            _ => !self.history(node, id).is_some_and(History::may_run) && !self.runs_completely(id),
         });
         due.iter().for_each(|(node, id)| self.probe_unmanaged(node, id));
         due.into_iter().collect()

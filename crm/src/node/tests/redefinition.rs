@@ -13,6 +13,8 @@ use std::time::Duration;
 
 const HOSTS: [&str; 4] = ["alpha", "beta", "gamma", "far"];
 
+const MAINTENANCE: &str = "[properties]\nmaintenance-mode = true";
+
 #[derive(Clone, Copy, Debug)]
 enum Step {
     StopByHand,
@@ -36,6 +38,8 @@ enum Step {
     /// A rule sets the parameter on this host from now on.
     SetAttribute(&'static str),
     RenameAndChange,
+    /// The resource is deleted, and added again with other parameters.
+    Replace,
     Confirm(&'static str),
 }
 
@@ -72,7 +76,7 @@ impl Scenario {
     }
 
     fn apply_file(&mut self, is_managed: bool) {
-        let mode = if self.uses_maintenance { "[properties]\nmaintenance-mode = true" } else { "managed = false" };
+        let mode = if self.uses_maintenance { MAINTENANCE } else { "managed = false" };
         let (Scenario { name, parameter, rest, .. }, mode) = (&self, if is_managed { "" } else { mode });
         let web = format!("[resources.{name}]\nagent = 'ocf:test:web'\nprefer.alpha = 9\nparams.file = {parameter}\n");
         let text = file(THREE, &format!("{}{web}{rest}\n{mode}\n", far()));
@@ -108,13 +112,18 @@ impl Scenario {
                 let attribute = Attribute { subject, name: "release".to_owned(), value: Some("new".to_owned()) };
                 self.request("beta", ControlRequest::SetAttribute { attribute });
             }
+            Replace => self.request(
+                "beta",
+                apply(&file(THREE, &format!("{}{}", far(), if self.uses_maintenance { MAINTENANCE } else { "" }))),
+            ),
             RenameAndChange => self.name = "web--new",
             Confirm(host) => self.request("beta", confirm_stopped(self.name, host)),
         }
         if matches!(step, ChangeWithout(_) | ChangeAfterLeave(_)) {
             self.cluster.pass_with_losses(Duration::from_secs(60));
         }
-        if matches!(step, Change | RenameAndChange | ChangeAndManage | ChangeWithout(_) | ChangeAfterLeave(_)) {
+        if matches!(step, Change | RenameAndChange | Replace | ChangeAndManage | ChangeWithout(_) | ChangeAfterLeave(_))
+        {
             self.parameter += 1;
             self.apply_file(matches!(step, ChangeAndManage));
         }
@@ -176,6 +185,7 @@ fn no_other_kind_of_change_hides_a_copy() {
         ("", &[ChangeAfterLeave("alpha"), Declare]),
         ("", &[ChangeAfterLeave("alpha"), MoveByHand("alpha"), Change]),
         ("", &[Hang("alpha"), Declare, Declare, Repair, Change]),
+        ("", &[moved, Break("gamma", 5), Cleanup, Replace]),
         (rule, &[moved, SetAttribute("gamma")]),
     ] {
         let mut it = Scenario::with("web", rest, true, &[steps, &[Repair, Manage, Cleanup]].concat());
@@ -259,18 +269,20 @@ fn a_recurring_monitor_with_the_old_definition_replaces_no_probe() {
 
 #[test]
 fn a_paused_roll_out_starts_no_instance_next_to_one_that_was_restarted_by_hand() {
-    for has_broken_probe in [false, true] {
-        let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'", true, &[Manage]);
+    for broken in [None, Some("check many--web0"), Some("check many--web1")] {
+        let mut it = Scenario::with("many", "monitor = '1s'\n[clones.all]\nresource = 'many'", true, &[Manage]);
         it.cluster.failing.insert("start many".to_owned());
         it.take(ChangeAndManage);
         it.cluster.failing.clear();
         it.apply_file(false);
         it.cluster.running.retain(|(host, _)| host.as_str() != "gamma");
         it.cluster.running.insert((node("gamma"), "many--web1".to_owned()));
-        it.cluster.failing.extend(has_broken_probe.then(|| "check many--web1".to_owned()));
+        it.cluster.failing.extend(broken.map(str::to_owned));
         it.take(Manage);
         assert!(it.cluster.disks[&node("beta")].roll_outs.values().any(cib::RollOut::has_failed));
         assert_eq!(it.copies().iter().filter(|it| it.ends_with("gamma")).count(), 1, "{:?}", it.copies());
+        let state = it.cluster.nodes[&node("beta")].cib().probe_state(&resource("many"), &node("gamma"));
+        assert_eq!(state, broken.map(|_| cib::ProbeState::Unverifiable), "{broken:?}\n{}", it.cluster.last_events(200));
     }
 }
 
@@ -354,7 +366,7 @@ fn no_change_of_parameters_hides_a_copy() {
             let host = hosts[random.usize(..2)];
             let usual = [MoveByHand(host), MoveByHand(host), Change, Change, Cleanup, Declare, Repair];
             let faults = [Break(host, 1), Break(host, 5), Hang(host), ChangeWithout(host), ChangeAfterLeave(host)];
-            steps.extend(random.choice([&usual[..], &usual, &faults, &[RestartMembers]].concat()));
+            steps.extend(random.choice([&usual[..], &usual, &faults, &[RestartMembers, Replace]].concat()));
         }
         steps.extend([Repair, if random.bool() { Manage } else { ChangeAndManage }, Cleanup]);
         let monitor = ["monitor = '1s'", "monitor = '10s'", "monitor = '1h'"][random.usize(..3)];

@@ -218,7 +218,7 @@ pub struct History {
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
-    /// `true` from a change of a service that runs unmanaged, until a result shows it stopped.
+    /// `true` from a change of a service that runs unmanaged, until a result shows it stopped or unchanged.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_redefined: bool,
     /// `true` until the result of a probe whose definition may not work: it is about to be replaced, or its roll-out

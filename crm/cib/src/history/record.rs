@@ -301,6 +301,7 @@ impl Cib {
         };
         let expiry = self.definitions.failure_timeout(&report.resource);
         let was_sent = self.status.nodes.was_sent_to(&report.resource, node);
+        let ends_redefinition = report.name.brings_up() || !is_outdated && self.shows_old_definition(node, report);
         let may_be_outdated = self.history(node, &report.resource).is_some_and(|it| {
             let was_unmanaged = || it.ran_when_last_known() && self.probe_state(&report.resource, node).is_some();
             let is_single = report.is_probe() || report.name == OperationName::Stop;
@@ -343,7 +344,7 @@ impl Cib {
         history.setbacks.add_result(report, counts, wall_ms);
         let last_failure = history.last_failure.clone();
         history.keep_record(record);
-        history.is_redefined &= !report.name.brings_up() && history.activity() != Activity::Inactive;
+        history.is_redefined &= !ends_redefinition && history.activity() != Activity::Inactive;
         if excused {
             history.last_failure = last_failure;
         }

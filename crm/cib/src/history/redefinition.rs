@@ -138,6 +138,16 @@ impl Cib {
         }
     }
 
+    /// Returns `true` if a monitor has found a managed instance running with the definition that its roll-out keeps.
+    /// So it was not restarted by hand, and needs no probe after its stop.
+    pub(super) fn shows_old_definition(&self, node: &NodeId, report: &ActionReport) -> bool {
+        let id = &report.resource;
+        report.interval.is_some()
+            && report.outcome.is_running()
+            && crate::roll_out_of(self, id).is_some_and(|(_, it)| it.is_outdated(id, node))
+            && !self.cluster().is_unmanaged(node, id)
+    }
+
     fn redefine(&mut self, name: &ResourceId, node: &NodeId, may_hide_copy: bool) {
         if may_hide_copy {
             self.mark_unverified(name, node, ProbeState::Unverifiable);

@@ -112,7 +112,7 @@ pub fn check_room(directory: &Path) -> Result<()> {
 #[derive(Debug)]
 pub struct StateDirectory {
     path: PathBuf,
-    key: HostKey,
+    pub key: HostKey,
     // Held until the daemon ends.
     _lock: File,
 }
@@ -369,8 +369,16 @@ mod tests {
         for file in [dir.join("cib.json"), super::DroppedChanges::new(&dir).files()[0].with_extension("json")] {
             assert!(!std::fs::read_to_string(file).unwrap().contains("hidden"));
         }
-        std::fs::remove_file(dir.join("secrets.key")).unwrap();
-        assert!(state.load().unwrap_err().is::<Misconfigured>());
+        let (path, me) = (dir.join("secrets.key"), "alpha".parse().unwrap());
+        let start = || super::read_state(&dir, &super::HostKey::new(&dir));
+        std::fs::remove_file(&path).unwrap();
+        assert!(start().unwrap_err().is::<Misconfigured>());
+        std::fs::create_dir(&path).unwrap();
+        assert!(state.key.check_file(&me).is_some() && state.store(&dropped).is_err());
+        std::fs::remove_dir(&path).unwrap();
+        resource_agents_io::SecretKey::generate().save(&path).unwrap();
+        assert_eq!(state.key.check_file(&me), None);
+        assert_eq!(start().unwrap().unwrap().secrets, dropped.secrets);
         std::fs::remove_dir_all(&dir).unwrap();
     }
 

@@ -98,7 +98,7 @@ struct EventLoop {
 /// # Errors
 /// Returns the cause if the node did not leave cleanly.
 pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarnation: Incarnation) -> Result<RunEnd> {
-    let (mut host, mut host_events) = Host::start(local, &node.cib().config).await?;
+    let (mut host, mut host_events) = Host::start(local, &node.cib().config, &state.key).await?;
     let mut addresses = Addresses::new(local, &node.cib().config)?;
     let mut failures =
         if host.manager.is_present() { FailureRecord::read(&local.control_socket) } else { FailureRecord::default() };
@@ -258,6 +258,7 @@ impl EventLoop {
                 NextEvent::RingStatus(status) => {
                     let mut risks = find_risks(self.node.name(), &status, &mut self.links_before);
                     risks.extend(self.keys.risks(self.node.name(), &self.node.cib().durable));
+                    risks.extend(self.host.key.check_file(self.node.name()));
                     risks.extend(self.dropped.0.risks(self.node.name()));
                     Some(Input::RingRisks(risks))
                 }
@@ -340,8 +341,7 @@ impl EventLoop {
 
     fn deadline(&self) -> Instant {
         let all = [self.node.deadline(), self.ring.deadline(), self.host.deadline(), self.writes.deadline()];
-        // Without a deadline, the loop wakes up once an hour.
-        all.into_iter().flatten().min().unwrap_or_else(|| Instant::now() + Duration::from_secs(3600))
+        all.into_iter().flatten().fold(self.next_check, Instant::min)
     }
 
     fn reply_queue(&self, client: ClientId) -> Option<mpsc::Sender<ClientReply>> {

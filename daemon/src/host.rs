@@ -8,7 +8,7 @@ use crate::control::{self, ClientEvent, ClientReply};
 use crate::installed_program::is_in_sandbox;
 use crate::local::LocalConfig;
 use crate::manager::ServiceManager;
-use crate::secrets::ProvidedSecrets;
+use crate::secrets::{HostKey, ProvidedSecrets};
 use crate::watchdog::WatchdogDriver;
 use anyhow::{Context, Result};
 use api::control::{ControlResponse, Refusal};
@@ -38,6 +38,7 @@ pub(crate) struct Host<K, I> {
     pub(crate) clients: Clients,
     pub(crate) audit: AuditStore,
     pub(crate) secrets: ProvidedSecrets,
+    pub(crate) key: HostKey,
     pub(crate) run_queue: RunQueue,
     permissions: SocketPermissions,
     pub(crate) watchdog: WatchdogDriver,
@@ -66,7 +67,11 @@ pub(crate) struct HostEvents<K, I> {
 impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
     /// Opens the control socket, and kills the agents of the previous incarnation: they could change services
     /// unnoticed.
-    pub(crate) async fn start(local: &LocalConfig, config: &Arc<Config>) -> Result<(Host<K, I>, HostEvents<K, I>)> {
+    pub(crate) async fn start(
+        local: &LocalConfig,
+        config: &Arc<Config>,
+        key: &HostKey,
+    ) -> Result<(Host<K, I>, HostEvents<K, I>)> {
         let listener = control::listen(&local.control_socket).await?;
         let (notes, leftovers) = InvocationRecords::open(&local.control_socket.with_file_name("invocations"))?;
         if leftovers > 0 {
@@ -110,7 +115,8 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
             services: Services::new(services, result_sender, changed_sender),
             clients: Clients::new(),
             audit,
-            secrets: ProvidedSecrets::start(local)?,
+            secrets: ProvidedSecrets::start(local, key.clone())?,
+            key: key.clone(),
             run_queue: RunQueue::default(),
             permissions,
             watchdog: WatchdogDriver::new(Arc::clone(&events.watchdog_news)),

@@ -71,14 +71,14 @@ pub async fn run(
     incarnation: Incarnation,
 ) -> Result<RunEnd> {
     let (keys, mut key_events) = Keys::start(local, &durable)?;
-    let (host, mut events) = Host::start(local, &config).await?;
+    let (host, mut events) = Host::start(local, &config, &state.key).await?;
     let (member_sender, mut member_events) = mpsc::unbounded_channel();
     let inputs = host.inputs.clone();
     let mut images =
         ImageChecks::start(local.container_prefix.clone(), move |it| drop(inputs.send(RemoteInput::Images(it))))?;
     let session = RemoteSession { incarnation, boot: boot_id(), release: Release::current() };
     let mut daemon = RemoteDaemon {
-        secrets: RemoteSecretsFile::new(local),
+        secrets: RemoteSecretsFile::new(local, state.key.clone()),
         last_known: LastKnownFile::new(&local.control_socket),
         queries: Queries::start(local, host.audit.clone(), None)?,
         host,
@@ -127,7 +127,11 @@ pub async fn run(
             _ = events.terminate.recv() => Some(RemoteInput::Shutdown),
             _ = events.interrupt.recv() => Some(RemoteInput::Shutdown),
             () = tokio::time::sleep_until(deadline.into()) => Some(RemoteInput::Wake),
-            _ = key_checks.tick() => Some(RemoteInput::KeyProblem(daemon.keys.problem(&daemon.durable))),
+            _ = key_checks.tick() => {
+                // The next daemon also starts without this key: it gets the secrets from the members.
+                daemon.host.key.check_file(&local.node).inspect(|risk| tracing::warn!("{}", risk.text));
+                Some(RemoteInput::KeyProblem(daemon.keys.problem(&daemon.durable)))
+            }
         };
         let Some(input) = input else { continue };
         if let Some(end) = daemon.step(input)? {

@@ -4,32 +4,72 @@ use crate::last_known::LastKnownFile;
 use crate::local::LocalConfig;
 use anyhow::{Context, Result};
 use api::control::{ControlResponse, Refusal};
-use config::{SecretSource, SecretValue, SecretValues};
+use api::risk::{Risk, RiskKind};
+use config::{NodeId, SecretSource, SecretValue, SecretValues};
 use resource_agents_io::SecretKey;
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Sender, channel};
+use std::sync::{Arc, Mutex};
+use std::{fmt, fs, io};
 
 /// Maximum number of earlier values that are masked.
 const MAX_EARLIER: usize = 64;
 
-/// File with the key that encrypts the secrets on this host. It is created with the first secret.
-#[derive(Debug)]
-pub struct HostKey(PathBuf);
+/// Key that encrypts the secrets on this host. Its file is created with the first secret.
+#[derive(Clone)]
+pub struct HostKey {
+    path: PathBuf,
+    /// Key that this daemon has used. The next daemon needs it to read the state.
+    used: Arc<Mutex<Option<SecretKey>>>,
+}
+
+impl fmt::Debug for HostKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.path.fmt(f)
+    }
+}
 
 impl HostKey {
     pub fn new(keys_directory: &Path) -> HostKey {
-        HostKey(keys_directory.join(SecretKey::FILE))
+        HostKey { path: keys_directory.join(SecretKey::FILE), used: Arc::default() }
     }
 
     pub fn seal(&self, secrets: &SecretValues) -> Result<String> {
-        let key = SecretKey::load_or_create(&self.0);
-        Ok(key.with_context(|| format!("cannot encrypt the secrets with {}", self.0.display()))?.seal(secrets))
+        let key = self.load(SecretKey::load_or_create);
+        Ok(key.with_context(|| format!("cannot encrypt the secrets with {}", self.path.display()))?.seal(secrets))
     }
 
     pub fn open(&self, sealed: &str) -> Result<SecretValues> {
-        let secrets = SecretKey::load(&self.0).and_then(|key| key.open(sealed));
-        secrets.with_context(|| format!("cannot decrypt the secrets with {}", self.0.display()))
+        let secrets = self.load(SecretKey::load).and_then(|key| key.open(sealed));
+        secrets.with_context(|| format!("cannot decrypt the secrets with {}", self.path.display()))
+    }
+
+    /// Writes the file again if it was lost or changed. Returns a risk of the node `me` if this fails.
+    pub fn check_file(&self, me: &NodeId) -> Option<Risk> {
+        // Another thread may wait for the disk.
+        let error = self.restore(self.used.try_lock().ok()?.as_ref()?).err()?;
+        let text = format!(
+            "the next daemon of {me} could not decrypt its secrets: {} is lost or damaged, and cannot be written: \
+             {error}. Correct this before the daemon ends",
+            self.path.display()
+        );
+        Some(Risk::new(RiskKind::Certificate, format!("{} of {me}", SecretKey::FILE), text))
+    }
+
+    fn load(&self, first: fn(&Path) -> io::Result<SecretKey>) -> io::Result<SecretKey> {
+        let mut used = self.used.lock().expect("a panic ends the program");
+        match &*used {
+            Some(key) => self.restore(key).map(|()| key.clone()),
+            None => Ok(used.insert(first(&self.path)?).clone()),
+        }
+    }
+
+    fn restore(&self, key: &SecretKey) -> io::Result<()> {
+        if !SecretKey::load(&self.path).is_ok_and(|stored| stored == *key) {
+            key.save(&self.path)?;
+            tracing::warn!("{} was lost or changed; it has the key of this host again", self.path.display());
+        }
+        Ok(())
     }
 }
 
@@ -44,8 +84,8 @@ pub struct ProvidedSecrets {
 
 impl ProvidedSecrets {
     /// Reads the earlier values, and starts the thread that writes them.
-    pub fn start(local: &LocalConfig) -> Result<ProvidedSecrets> {
-        let (path, key) = (local.state_directory.join("earlier-secrets"), HostKey::new(&local.keys_directory));
+    pub fn start(local: &LocalConfig, key: HostKey) -> Result<ProvidedSecrets> {
+        let path = local.state_directory.join("earlier-secrets");
         let stored = fs::read_to_string(&path).ok().and_then(|sealed| key.open(&sealed).ok());
         let earlier = Vec::from_iter(stored.unwrap_or_default().into_values());
         resource_agents_io::provide_secrets(&SecretValues::new(), &earlier);
@@ -79,11 +119,8 @@ impl ProvidedSecrets {
 pub struct RemoteSecretsFile(LastKnownFile, HostKey);
 
 impl RemoteSecretsFile {
-    pub fn new(local: &LocalConfig) -> RemoteSecretsFile {
-        RemoteSecretsFile(
-            LastKnownFile::named(&local.control_socket, "secrets.json"),
-            HostKey::new(&local.keys_directory),
-        )
+    pub fn new(local: &LocalConfig, key: HostKey) -> RemoteSecretsFile {
+        RemoteSecretsFile(LastKnownFile::named(&local.control_socket, "secrets.json"), key)
     }
 
     pub fn read(&self) -> SecretValues {

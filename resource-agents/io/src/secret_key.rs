@@ -17,6 +17,7 @@ const FORMAT: &str = "paceline-secrets/1";
 const MAX_FILE: u64 = 1024;
 
 /// Key that encrypts secrets. Each host and each series of backups has its own.
+#[derive(Clone, PartialEq, Eq)]
 pub struct SecretKey([u8; 32]);
 
 fn random_bytes<const N: usize>() -> [u8; N] {
@@ -67,14 +68,23 @@ impl SecretKey {
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             loaded => return loaded,
         }
-        let (key, new) = (SecretKey::generate(), path.with_added_extension("new"));
+        let key = SecretKey::generate();
+        key.save(path).map(|()| key)
+    }
+
+    /// Replaces a file with this key, and waits until it is on the disk.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be written.
+    pub fn save(&self, path: &Path) -> io::Result<()> {
+        let new = path.with_added_extension("new");
         // Only an interrupted attempt leaves this file.
         let _ = fs::remove_file(&new);
         let mut file = File::options().write(true).create_new(true).mode(0o600).open(&new)?;
-        writeln!(file, "{}", key.to_text().expose())?;
+        writeln!(file, "{}", self.to_text().expose())?;
         file.sync_all()?;
         fs::rename(&new, path)?;
-        File::open(path.with_file_name("."))?.sync_all().map(|()| key)
+        File::open(path.with_file_name("."))?.sync_all()
     }
 
     fn cipher(&self) -> LessSafeKey {

@@ -194,6 +194,8 @@ pub fn restored() -> Result<(), String> {
         let set = format!("printf '{PLANTED}\\nsecond line\\n' | paceline secret set db --from-file /dev/stdin");
         run(&format!("{set} --dry-run; paceline secret list"), 0, "there are no secrets")?;
         run(&format!("{set}; ! grep -rs -D skip {PLANTED} box"), 0, "stored on a quorum")?;
+        let lose_key = "cd box/beta/keys; until mv secrets.key ..; do sleep .1; done";
+        run(&format!("timeout 20 sh -c '{lose_key}; until cmp secrets.key ../secrets.key; do sleep .2; done'"), 0, "")?;
         let backup = "paceline cluster backup backup --ca box/ca --yes";
         run(backup, 2, "--key FILE")?;
         run(&format!("{backup} --key ./backup"), 2, "its own key")?;

@@ -82,8 +82,13 @@ impl Keeper {
                 }
                 Err(RecvTimeoutError::Disconnected) => return,
             }
+            let has_other_authorities =
+                !self.stored.trusted_authorities().eq(self.renewal.list().trusted_authorities());
             if let Err(error) = self.publish_and_store() {
                 tracing::warn!("the next daemon starts with an older list of certificates: {error}");
+            }
+            if has_other_authorities {
+                self.load_authority();
             }
         }
     }

@@ -9,7 +9,7 @@ use crate::output::Style;
 use crate::render::text::wrap;
 use api::format_count;
 use api::summary::Summary;
-use config::{Config, Location, NodeId, Score};
+use config::{Config, NodeId};
 use membership::Electorate;
 use scheduler::check::{Finding, findings, missing_resources, with_ideal_attributes};
 use scheduler::facts;
@@ -41,13 +41,15 @@ struct CheckedCluster {
     title: &'static str,
     /// Resources that should run now but do not. Empty for a cluster file, where the findings include them.
     missing: Vec<Finding>,
+    /// `true` if the DC holds resources back. The scheduler does not know this, so its simulation would be wrong.
+    waits: bool,
     /// Vote-only nodes that are online. The scheduler does not know their state.
     voters: BTreeSet<NodeId>,
 }
 
 /// Returns the exit status: 1 if the output marks a problem.
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
-    let CheckedCluster { config, rest, title, missing, voters } = match &args.file {
+    let CheckedCluster { config, rest, title, missing, voters, waits } = match &args.file {
         Some(file) => cluster_of_file(file, context)?,
         None => running_cluster(context)?,
     };
@@ -63,10 +65,11 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
         electorate.can_continue(|node| left.contains(node.as_str()) || voters.contains(node), true)
     };
     let mut lost = Vec::new();
-    for size in 1..=usize::from(args.losses) {
+    let losses = if waits { 0 } else { args.losses };
+    for size in 1..=usize::from(losses) {
         lost.extend(simulate_losses(&rest, size, &may_act));
     }
-    if args.losses > 0 {
+    if losses > 0 {
         lost.extend(simulate_domain_losses(&config, &rest, &voters));
     }
     if args.json {
@@ -77,14 +80,18 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
             text.push('\n');
         }
         text.push_str(&format_heading(title, context));
-        text.push_str(&placement(&Outcome::from_facts(&facts::read(&rest))));
+        text.push_str(&placement(&facts::read(&rest)));
         for finding in &found {
             text.push_str(&wrap("  ! ", finding));
         }
         for loss in &lost {
             text.push_str(&format_loss(loss, context));
         }
-        text.push_str(&format_verdict(missing.len() + found.len(), &lost));
+        if waits {
+            text.push_str("\nno losses are simulated while a resource must wait; correct this, then check again\n");
+        } else {
+            text.push_str(&format_verdict(missing.len() + found.len(), &lost));
+        }
         context.output.print(&text);
     }
     let stops = lost.iter().flat_map(|loss| &loss.effects).any(|effect| effect.kind.is_severe());
@@ -102,7 +109,7 @@ fn simulate_domain_losses(config: &Config, rest: &Situation, voters: &BTreeSet<N
             domains.entry((name.clone(), value.clone())).or_default().push(node);
         }
     }
-    let (before, electorate) = (Outcome::from_facts(&facts), Electorate::from_config(config));
+    let (before, electorate) = (Outcome::without_failed(&facts), Electorate::from_config(config));
     let simulate = |(domain, lost): (_, Vec<&str>)| {
         let is_left = |node: &NodeId| online.contains_key(node.as_str()) && !lost.contains(&node.as_str());
         let quorate = rest.quorate && electorate.can_continue(is_left, true);
@@ -120,36 +127,38 @@ fn cluster_of_file(file: &Path, context: &Context<'_>) -> Result<CheckedCluster,
         with_ideal_attributes(&assume_promotion(&Situation::just_started(config.written.clone(), now), context));
     let rest = simulate_until_idle(&started).ok_or_else(|| never_idle_failure("the cluster of this file"))?;
     let voters = vote_only_nodes(&config);
-    Ok(CheckedCluster { config, rest, voters, title: "With all nodes", missing: Vec::new() })
+    Ok(CheckedCluster { config, rest, voters, title: "With all nodes", missing: Vec::new(), waits: false })
 }
 
 /// Returns the running cluster as the connected daemon sees it: offline nodes stay offline.
 fn running_cluster(context: &Context<'_>) -> Result<CheckedCluster, Failure> {
     let elsewhere = "to check a cluster file: paceline check cluster.toml";
     let mut client = context.connect().map_err(|failure| failure.hint(elsewhere))?;
-    let (mut situation, status) = (running_situation(&mut client)?, client.request_status()?);
-    let mut missing = hold_waiting_resources(&mut situation, &status);
+    let (situation, status) = (running_situation(&mut client)?, client.request_status()?);
     let config = config::parse(&client.request_config_text()?.0).config.ok_or_else(Failure::unreadable_config)?;
-    let rest = simulate_until_idle(&assume_promotion(&situation, context))
-        .ok_or_else(|| never_idle_failure("the running cluster"))?;
-    let waiting = Vec::from_iter(missing.iter().map(|it| it.absent.clone()));
-    missing.extend(missing_resources(&rest).into_iter().filter(|it| !waiting.contains(&it.absent)));
     let mut voters = vote_only_nodes(&config);
     voters.retain(|name| status.nodes.iter().any(|it| it.name == *name && it.state.is_member()));
-    Ok(CheckedCluster { config, rest, voters, title: "Present nodes, when the cluster is idle", missing })
+    let missing = waiting_resources(&status);
+    if !missing.is_empty() {
+        return Ok(CheckedCluster { config, rest: situation, voters, title: "Present nodes", missing, waits: true });
+    }
+    let rest = simulate_until_idle(&assume_promotion(&situation, context))
+        .ok_or_else(|| never_idle_failure("the running cluster"))?;
+    let (title, missing) = ("Present nodes, when the cluster is idle", missing_resources(&rest));
+    Ok(CheckedCluster { config, rest, voters, title, missing, waits: false })
 }
 
-/// Keeps the simulation from starting resources that the DC holds back. Returns a finding for each of them.
-fn hold_waiting_resources(situation: &mut Situation, status: &Summary) -> Vec<Finding> {
-    let mut found = Vec::new();
-    for resource in status.resources.iter().filter(|it| !it.planned.is_empty()) {
-        let (name, Some(why)) = (&resource.name, &resource.wait_reason) else { continue };
-        let others = status.nodes.iter().map(|it| &it.name).filter(|node| !resource.nodes.contains(node));
-        let bans = others.map(|node| Location::on_node("waiting", name.to_string(), None, node, Score::NEVER));
-        situation.configuration_mut().constraints.locations.extend(bans);
-        found.push(Finding { absent: Some(name.to_string()), behind: None, words: format!("{name} must wait: {why}") });
-    }
-    found
+/// Returns a finding for each resource that the DC holds back.
+fn waiting_resources(status: &Summary) -> Vec<Finding> {
+    let planned = status.resources.iter().filter(|it| !it.planned.is_empty());
+    let waiting = planned.filter_map(|it| Some((&it.name, it.wait_reason.as_ref()?)));
+    waiting
+        .map(|(name, why)| Finding {
+            absent: Some(name.to_string()),
+            behind: None,
+            words: format!("{name} must wait: {why}"),
+        })
+        .collect()
 }
 
 fn vote_only_nodes(config: &Config) -> BTreeSet<NodeId> {
@@ -165,11 +174,13 @@ fn format_heading(title: &str, context: &Context<'_>) -> String {
 }
 
 /// Lists the resources on each node.
-fn placement(outcome: &Outcome) -> String {
+fn placement(facts: &facts::Facts<'_>) -> String {
+    let (outcome, healthy) = (Outcome::from_facts(facts), Outcome::without_failed(facts).resources);
     let mut text = String::new();
     for node in &outcome.nodes {
         let here = outcome.resources.iter().filter(|resource| resource.node == node.name);
         let name = |resource: &ResourceOutcome| match resource.role {
+            _ if !healthy.contains(resource) => format!("{} (failed)", resource.resource),
             Role::Promoted => format!("{} (promoted)", resource.resource),
             _ => resource.resource.clone(),
         };

@@ -119,7 +119,7 @@ pub fn simulate_until_idle(situation: &Situation) -> Option<Situation> {
 /// remaining nodes have quorum.
 #[must_use]
 pub fn simulate_losses(rest: &Situation, size: usize, may_act: &dyn Fn(&BTreeSet<&str>) -> bool) -> Vec<Loss> {
-    let before = Outcome::from_facts(&facts::read(rest));
+    let before = Outcome::without_failed(&facts::read(rest));
     let members = before.nodes.iter().filter(|node| node.online);
     let online: Vec<&str> = members.map(|node| node.name.as_str()).collect();
     let losses = subsets(&online, size).into_iter().map(|lost| {
@@ -156,7 +156,7 @@ pub fn simulate_loss(rest: &Situation, before: &Outcome, lost: &[&str], quorate:
     let facts = facts::read(&situation);
     let schedule = crate::plan_facts(&facts);
     let settled = simulate_until_idle(&situation).unwrap_or_else(|| simulate_transition(&facts, &schedule));
-    let after = Outcome::from_facts(&facts::read(&settled));
+    let after = Outcome::without_failed(&facts::read(&settled));
     let mut effects = compare_outcomes(before, &after, lost, &schedule);
     // Ignore fence devices: any node can use them, and one that cannot run has no node left to fence.
     let devices = fence_devices(rest);

@@ -72,6 +72,16 @@ impl Outcome {
         outcome
     }
 
+    /// Like [`Outcome::from_facts`], but without failed copies: they may be active, but provide no service.
+    #[must_use]
+    pub fn without_failed(facts: &Facts<'_>) -> Outcome {
+        let mut outcome = Outcome::from_facts(facts);
+        for (failed, node) in facts.resources.iter().flat_map(|it| it.failed_on.iter().map(move |node| (it, *node))) {
+            outcome.resources.retain(|it| it.resource != failed.id || it.node != facts[node].name);
+        }
+        outcome
+    }
+
     fn add_active(&mut self, resource: &str, role: Role, node: &str) {
         if role.is_running() {
             self.resources.push(ResourceOutcome { resource: resource.to_string(), role, node: node.to_string() });

@@ -213,6 +213,13 @@ pub fn start_by_hand() -> Result<(), String> {
                 (&format!("rm up.gamma; paceline resource {remedy} --confirm-stopped --wait && ls up.*"), 0, &[]),
                 ("paceline resource disable web --wait && paceline resource cleanup web --wait", 0, &[]),
                 ("paceline resource clear web --wait", 0, &[]),
+                ("paceline resource enable web && paceline resource move web alpha --wait", 0, &[]),
+                ("paceline node maintenance gamma --wait && echo 'kill -9 $PPID $$' >check.gamma", 0, &[]),
+                (
+                    "paceline resource cleanup && paceline wait; paceline check",
+                    1,
+                    &["web must wait", "no losses", "alpha: web"],
+                ),
             ],
         )
     })

@@ -35,6 +35,12 @@ pub fn missing_resources(rest: &Situation) -> Vec<Finding> {
         let words = format!("{name} should run and does not{why}");
         Finding { absent: Some((*name).to_owned()), behind: block.and_then(|block| block.behind), words }
     }));
+    for failed in primitives().map(|it| &facts[it]).filter(|it| !names.contains(&base(&it.id))) {
+        found.extend(failed.failed_on.iter().map(|&node| {
+            let words = format!("{} has failed on {}, and is not recovered", base(&failed.id), facts[node].name);
+            Finding { absent: None, behind: None, words }
+        }));
+    }
     found
 }
 

@@ -82,3 +82,16 @@ fn two_of_three_nodes_are_the_quorum() {
     let stops = ["a+b: web stops on c", "a+c: web stops on c", "b+c: web stops on c"];
     assert!(stops.iter().all(|line| described.contains(&(*line).to_owned())), "{described:?}");
 }
+
+#[test]
+fn a_failed_instance_provides_no_service() {
+    let web = "[resources.web]\nagent = 'ocf:heartbeat:nginx'\navoid = ['c']\n\
+               operations = [{ name = 'monitor', interval = '1s', on-fail = 'block' }]\n[clones.all]\nresource = 'web'\n";
+    let mut rest = simulate_until_idle(&started(&file(NODES, web))).unwrap();
+    let [resource, operation, node] = ["web", "monitor", "b"].map(str::to_owned);
+    super::Injection::OperationFails { resource, operation, interval_ms: None, exit_code: 1, node }
+        .apply(&mut rest)
+        .unwrap();
+    assert_eq!(crate::check::missing_resources(&rest)[0].words, "web has failed on b, and is not recovered");
+    assert!(matches!(simulate_losses(&rest, 1, &|_| true)[0].effects[0].kind, EffectKind::Stops { .. }));
+}

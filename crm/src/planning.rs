@@ -19,6 +19,7 @@ mod later;
 mod notify;
 mod orders;
 mod pause;
+mod prerequisite;
 mod removed;
 mod restart;
 mod secret_access;
@@ -31,7 +32,7 @@ mod validation;
 
 pub(crate) use call::build_single_call;
 pub(crate) use dependency::{depends_on, unwanted_services};
-pub(crate) use instances::{CloneState, Instance, min_healthy_ms, outdated_unmanaged, read_clones};
+pub(crate) use instances::{CloneState, Instance, compare_definitions, min_healthy_ms, read_clones};
 pub(crate) use later::append_graph;
 pub(crate) use secret_access::secret_access;
 pub(crate) use settings::{Settings, settings_at, unmanaged_at};
@@ -155,11 +156,11 @@ fn complete_schedule(
         reasons: placement_reasons(&answer),
         intended: intended_stops(facts, &answer),
         blocked_starts: blocked_starts(&answer),
-        wait_reasons: held.blocked,
+        wait_reasons: blocked_by_maintenance(&answer).chain(held.blocked).collect(),
         standby: standby_nodes(facts),
         staying: BTreeMap::new(),
         after_jobs: BTreeMap::new(),
-        outdated: BTreeSet::new(),
+        outdated: BTreeMap::new(),
         unpromoted: BTreeMap::new(),
         refused,
         warnings: answer.warnings.iter().filter(|warning| !facts.warnings.contains(warning)).cloned().collect(),
@@ -290,6 +291,14 @@ fn blocked_starts(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
     }
     let describe = |(nodes, reason): (Vec<&str>, _)| format!("does not start on {}: {reason}", nodes.join(", "));
     waiting.into_iter().map(|(name, it)| (name, describe(it))).collect()
+}
+
+/// Returns the primitives that wait because a probe has failed on a node in maintenance mode, with the reason.
+fn blocked_by_maintenance(answer: &answer::Schedule) -> impl Iterator<Item = (ResourceId, String)> {
+    answer.summary.iter().filter_map(|change| {
+        let reason = change.because.as_deref().filter(|it| matches!(it, Reason::FailedInMaintenance { .. }))?;
+        Some((configured_name(change.resource.as_deref()?)?, reason.to_string()))
+    })
 }
 
 /// Returns the scheduler's reasons for the placement of each primitive.

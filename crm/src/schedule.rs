@@ -47,8 +47,8 @@ pub struct Schedule {
     pub after_jobs: BTreeMap<ResourceId, Vec<TargetPlace>>,
     /// Reasons why no instance of a promotable clone is promoted. Filled only if reasons were requested.
     pub unpromoted: BTreeMap<ResourceId, String>,
-    /// Unmanaged instances that run with an old definition, with their nodes. Filled only if reasons were requested.
-    pub outdated: BTreeSet<(NodeId, ResourceId)>,
+    /// For instances that are unmanaged or in a roll-out: `true` if their definition is not that of the cluster file.
+    pub outdated: BTreeMap<(NodeId, ResourceId), bool>,
     /// Resources that failed several times in a row and are started again only after a pause.
     pub pauses: Vec<RestartPause>,
     /// Rules that the plan violated (a bug in the scheduler). The actions concerned and their dependents are left out.

@@ -131,6 +131,9 @@ pub struct Durable {
     /// [`Status::unverified`] at the time of this version.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub unverified: Unverified,
+    /// [`Status::parameter_digests`] at the time of this version.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub parameter_digests: ParameterDigests,
     /// Services that may still run on remote nodes with the definition of an earlier cluster file.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub redefined: BTreeSet<(NodeId, ResourceId)>,
@@ -188,6 +191,7 @@ impl Durable {
             strays: BTreeSet::new(),
             unprobed: BTreeSet::new(),
             unverified: BTreeMap::new(),
+            parameter_digests: BTreeMap::new(),
             redefined: BTreeSet::new(),
             inventory_due: BTreeSet::new(),
             revoked: BTreeMap::new(),
@@ -274,7 +278,8 @@ impl Cib {
         let (wrong, failed_calls) = (durable.wrong_reports.clone(), durable.failed_calls.clone());
         let fencing = FencingStatus { wrong, failed_calls, ..FencingStatus::default() };
         let (strays, unverified) = (durable.strays.clone(), durable.unverified.clone());
-        let status = Status { nodes, fencing, strays, unverified, ..Status::default() };
+        let parameter_digests = durable.parameter_digests.clone();
+        let status = Status { nodes, fencing, strays, unverified, parameter_digests, ..Status::default() };
         let mut cib = Cib { durable, definitions: Definitions::new(Arc::clone(&config)), config, status };
         cib.update_definitions();
         Ok(cib)

@@ -209,8 +209,7 @@ impl RollOut {
     /// Describes what the roll-out of this clone does, or waits for.
     #[must_use]
     pub fn describe(&self, clone: &ResourceId) -> String {
-        let turn = if self.turn.is_empty() { &self.updated } else { &self.turn };
-        let turn: Vec<String> = turn.iter().map(InstanceId::to_string).collect();
+        let turn: Vec<String> = self.turn.iter().map(InstanceId::to_string).collect();
         let turn = if turn.is_empty() { "its instances".to_owned() } else { turn.join(" and ") };
         let state = match (&self.paused, &self.obstacle, self.stage) {
             (Some(failure), ..) => format!("is paused: {failure}"),

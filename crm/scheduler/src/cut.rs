@@ -16,8 +16,10 @@ use crate::role::Role;
 use crate::schedule::{Schedule, ScheduledAction, dependencies};
 use crate::situation::Situation;
 use crate::steps::sort_by_dependencies;
+use crate::word::without_instance_number;
 use config::OperationName;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// Maximum number of audits. If violations remain, no action is run.
 const MAX_AUDITS: usize = 32;
@@ -48,7 +50,7 @@ pub fn remove_violations(situation: &Situation, facts: &Facts<'_>, mut schedule:
         let found = audit(situation, &schedule);
         if found.is_empty() {
             if !refused.is_empty() {
-                mark_removed(&mut schedule, &whole, &gone);
+                mark_removed(&mut schedule, &whole, &gone, None);
             }
             return SafeSchedule { schedule, refused };
         }
@@ -67,28 +69,32 @@ pub fn remove_violations(situation: &Situation, facts: &Facts<'_>, mut schedule:
         schedule.actions = left.map(|(_, action)| action.clone()).collect();
     }
     schedule.actions.clear();
-    mark_removed(&mut schedule, &whole, &(0..whole.len()).collect());
+    mark_removed(&mut schedule, &whole, &(0..whole.len()).collect(), None);
     SafeSchedule { schedule, refused }
 }
 
 /// Removes the starts of running resources whose probe has failed on a node in maintenance mode. They may run there
 /// too, and no stop can end this.
 pub(crate) fn remove_blocked_starts(facts: &Facts<'_>, schedule: &mut Schedule) {
-    let (actions, mut gone) = (&schedule.actions, BTreeSet::new());
     for resource in &facts.resources {
+        let actions = &schedule.actions;
         let failed = resource.left_on.iter().filter(|(_, because)| *because != Reason::MigrationLeft);
         let is_fenced =
             |node| actions.iter().any(|it| it.carrier == Carrier::Fencing && it.node.as_ref() == Some(node));
-        if failed.map(|(node, _)| &facts[*node]).any(|it| it.maintenance && !is_fenced(&it.name)) {
-            let own = (0..actions.len()).filter(|at| actions[*at].resource.as_deref() == Some(resource.id.as_str()));
-            gone.extend(own.filter(|at| actions[*at].calls_agent(OperationName::Start)));
+        let Some(node) = failed.map(|(node, _)| &facts[*node]).find(|it| it.maintenance && !is_fenced(&it.name)) else {
+            continue;
+        };
+        let own = (0..actions.len()).filter(|at| actions[*at].resource.as_deref() == Some(resource.id.as_str()));
+        let mut gone = BTreeSet::from_iter(own.filter(|at| actions[*at].calls_agent(OperationName::Start)));
+        if gone.is_empty() {
+            continue;
         }
-    }
-    if !gone.is_empty() {
         let whole = std::mem::take(&mut schedule.actions);
         add_consequences(facts, &whole, &mut gone);
         schedule.actions.extend((0..whole.len()).filter(|at| !gone.contains(at)).map(|at| whole[at].clone()));
-        mark_removed(schedule, &whole, &gone);
+        let name = without_instance_number(&resource.id).to_owned();
+        let reason = Reason::FailedInMaintenance { resource: name, node: node.name.clone() };
+        mark_removed(schedule, &whole, &gone, Some(reason.into()));
     }
 }
 
@@ -160,14 +166,20 @@ fn cyclic_actions(actions: &[ScheduledAction]) -> Vec<usize> {
 }
 
 /// Renumbers the remaining actions, and marks the resources of removed actions as blocked.
-fn mark_removed(schedule: &mut Schedule, whole: &[ScheduledAction], gone: &BTreeSet<usize>) {
+fn mark_removed(
+    schedule: &mut Schedule,
+    whole: &[ScheduledAction],
+    gone: &BTreeSet<usize>,
+    reason: Option<Arc<Reason>>,
+) {
     let numbers: BTreeMap<u32, u32> = (0..).zip(&schedule.actions).map(|(number, it)| (it.id, number)).collect();
     for action in &mut schedule.actions {
         action.after = action.after.iter().filter_map(|id| numbers.get(id).copied()).collect();
         action.id = numbers.get(&action.id).copied().unwrap_or(action.id);
     }
     let about: BTreeSet<&str> = gone.iter().filter_map(|at| whole[*at].resource.as_deref()).collect();
-    for change in &mut schedule.summary {
-        change.blocked |= change.resource.as_deref().is_some_and(|it| about.contains(it));
+    for change in schedule.summary.iter_mut().filter(|it| it.resource.as_deref().is_some_and(|it| about.contains(it))) {
+        change.blocked = true;
+        change.because = reason.clone().or(change.because.take());
     }
 }

@@ -41,6 +41,7 @@ mod summary;
 pub mod word;
 
 pub use actions::changed::required_change;
+pub use actions::probe::probe_test;
 
 use schedule::Schedule;
 use situation::Situation;

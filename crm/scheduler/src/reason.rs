@@ -104,6 +104,13 @@ pub enum Reason {
     },
     /// The resource runs on several nodes.
     SeveralActive,
+    /// A probe has failed on a node in maintenance mode, where no stop can follow.
+    FailedInMaintenance {
+        /// Name of the resource that may run there.
+        resource: String,
+        /// Name of the node.
+        node: String,
+    },
     /// An interrupted migration left the resource on the node.
     MigrationLeft,
     /// The live migration of the resource was interrupted.

@@ -67,7 +67,7 @@ impl Controller {
     pub(crate) fn ask_members(
         &mut self,
         client: ClientId,
-        (text, config): (String, &Config),
+        (text, config): (String, &Arc<Config>),
         base: Option<ConfigBase>,
         author: Author,
         now: Instant,

@@ -237,7 +237,7 @@ impl DcState {
         // Messages that are not delivered yet are missing in the CIB. A plan without them could contradict them.
         let is_delivered = || !self.engine.has_undelivered() && queued_releases(member).next().is_none();
         if self.stale.is_some() && self.asked.is_none() && !self.awaits_change && is_delivered() {
-            if let Some(change) = changed_rules(member.cib(), now.wall_ms) {
+            if let Ok(Some(change)) = member.with_situation(now, changed_rules) {
                 self.plan_after(member, change);
                 return None;
             }

@@ -5,6 +5,6 @@ mod disruption;
 mod forecast;
 mod interruption;
 pub(super) mod rebalance;
-mod roll_out;
+pub(super) mod roll_out;
 pub(super) mod scheduler_request;
 pub(super) mod what_if;

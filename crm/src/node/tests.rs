@@ -4,6 +4,7 @@ mod advice;
 mod alerts;
 mod answer;
 mod answers;
+mod blocked;
 mod broken_agents;
 mod chaos;
 mod clones;

@@ -5,11 +5,11 @@
 //! - It has nodes in maintenance mode probed before a dormant service starts: one that is down, and for which no start
 //!   was planned. A failover does not wait for these nodes, whose agents may not work.
 
-use crate::planning::{settings_at, unmanaged_at};
+use crate::planning::{Situation, settings_at, unmanaged_at};
 use crate::schedule::{Schedule, performed};
 use cib::{Cib, ParameterDigests, UnmanagedByRules, UnmanagedChange};
 use config::written::Resource;
-use config::{OperationName, ResourceId};
+use config::{Discovery, OperationName, ResourceId};
 use scheduler::facts::{digest, operation};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -53,8 +53,9 @@ impl DormantServices {
     }
 }
 
-/// Returns the change that the CIB needs before a plan for this time, in milliseconds since 1970.
-pub(super) fn changed_rules(cib: &Cib, wall_ms: u64) -> Option<UnmanagedChange> {
+/// Returns the change that the CIB needs before a plan for this situation.
+pub(super) fn changed_rules(situation: &Situation<'_>) -> Option<UnmanagedChange> {
+    let Situation { cib, wall_ms, .. } = *situation;
     let mut now = UnmanagedByRules::default();
     let managed = Vec::from_iter(cib.config.nodes.keys().filter(|it| !cib.cluster().is_in_maintenance(it)));
     // These checks save the evaluation of all settings.
@@ -68,20 +69,35 @@ pub(super) fn changed_rules(cib: &Cib, wall_ms: u64) -> Option<UnmanagedChange> 
         let is_set = |name: &str| facts.node_named(name).is_some_and(|at| facts[at].maintenance);
         now.nodes.extend(managed.into_iter().filter(|it| is_set(it.as_str())).cloned());
     }
-    (now != cib.status.by_rules).then_some(UnmanagedChange::Rules(now)).or_else(|| changed_parameters(cib, wall_ms))
+    (now != cib.status.by_rules).then_some(UnmanagedChange::Rules(now)).or_else(|| changed_parameters(situation))
 }
 
-fn changed_parameters(cib: &Cib, wall_ms: u64) -> Option<UnmanagedChange> {
+fn changed_parameters(situation: &Situation<'_>) -> Option<UnmanagedChange> {
+    let cib = situation.cib;
+    let mut locations = cib.config.written.constraints.locations.iter();
+    let has_limits = locations.any(|it| it.discovery != Discovery::Always);
     let has_rules =
         |it: &Resource| it.with_contents().into_iter().flat_map(|it| &it.params).any(|it| it.rule.is_some());
     let parts = cib.config.written.resources.iter().filter(|it| has_rules(it)).flat_map(Resource::with_contents);
-    let (settings, mut now) = (LazyCell::new(|| settings_at(cib, wall_ms)), ParameterDigests::new());
-    for (name, _) in parts.filter_map(|it| cib.config.resources.get_key_value(it.id.as_str())) {
+    let ruled = BTreeSet::from_iter(parts.filter_map(|it| Some(cib.config.resources.get_key_value(it.id.as_str())?.0)));
+    let limited = cib.status.unverified.iter().filter(|(name, nodes)| {
+        has_limits
+            && cib.config.resources.contains_key(*name)
+            && nodes.keys().any(|it| cib.definitions.may_skip_probe(name, it))
+    });
+    // Unlike the settings, this input has the transient attributes.
+    let input = LazyCell::new(|| situation.for_scheduler());
+    let facts = LazyCell::new(|| scheduler::facts::read(&input));
+    let (is_probed, mut now) = (LazyCell::new(|| scheduler::probe_test(&facts)), ParameterDigests::new());
+    for name in BTreeSet::from_iter(limited.map(|(name, _)| name)).union(&ruled).copied() {
         for node in cib.unverified_nodes(name).into_iter().filter(|it| !cib.status.nodes.is_off(it)) {
-            let facts = settings.facts();
-            if let Some((at, place)) = facts.resource_named(name.as_str()).zip(facts.node_named(node.as_str())) {
-                let params = BTreeMap::from_iter(operation::parameters_of(facts, at, Some(place), None));
-                now.entry(name.clone()).or_default().insert(node, digest::compute(&params));
+            if (ruled.contains(name) || cib.definitions.may_skip_probe(name, &node))
+                && let Some((at, place)) = facts.resource_named(name.as_str()).zip(facts.node_named(node.as_str()))
+            {
+                let params = BTreeMap::from_iter(operation::parameters_of(&facts, at, Some(place), None));
+                now.entry(name.clone())
+                    .or_default()
+                    .insert(node, is_probed(at, place).then(|| digest::compute(&params)));
             }
         }
     }
@@ -100,7 +116,7 @@ pub(super) fn describe(change: &UnmanagedChange) -> String {
             api::format_count(nodes.len(), "node")
         ),
         UnmanagedChange::Parameters(all) => {
-            format!("rules set the parameters of {}", api::format_count(all.len(), "unmanaged resource"))
+            format!("rules affect the probes of {}", api::format_count(all.len(), "unmanaged resource"))
         }
         UnmanagedChange::Redefine(names) => {
             format!("probing {} before a change", api::format_count(names.len(), "unmanaged resource"))

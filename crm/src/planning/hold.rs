@@ -23,6 +23,7 @@
 //! - it probes or starts a service whose secret is missing, as after a restore. The probe and its stop would fail.
 //! - it starts or promotes a service that people may have started on a node whose probe cannot run the agent.
 //! - it promotes an instance, while another one has failed in an unknown role and the plan does not end that one.
+//! - it must follow a resource that has failed and is unmanaged ([`super::prerequisite`]).
 //! - it starts a monitor before the probe that follows an unmanaged period.
 //! - the daemon does not support it.
 //! - the resource failed several times in a row ([`super::pause`]).
@@ -31,6 +32,7 @@
 //! - it only prepares an action that waits: a notification before it, or the end of the monitor of the old role.
 //! - it would stop a healthy resource that cannot be started again now.
 
+use super::prerequisite::{failed_prerequisites, waits_for_prerequisite};
 use super::takeover::{Takeovers, operations};
 use super::{Situation, jobs, pause, removed, unprobed};
 use crate::schedule::{ActionKind, RestartPause, configured_name, performed};
@@ -79,22 +81,27 @@ pub(super) fn find_held_actions<'k>(
     let probes = planned_probes(situation, kinds);
     let restarts = unconfirmed_restarts(&probes, &schedule.actions, kinds);
     let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
+    let failed = failed_prerequisites(facts);
+    let waits_for_operator = |kind| {
+        waits_for_confirmation(situation, kind)
+            .or_else(|| waits_for_role(situation, kind, kinds))
+            .or_else(|| waits_for_prerequisite(&failed, kind))
+    };
     let (old_files, mut blocked, mut obstructed) = (OnceCell::new(), BTreeMap::new(), BTreeSet::new());
     for (at, kind) in kinds.iter().enumerate() {
         let why = match kind {
             Err(why) => Some(why.clone()),
             // Previews include actions that wait for other reasons: they are consequences of the change, too.
-            Ok(kind) if situation.looks_ahead => waits_for_members(situation, kind)
-                .or_else(|| waits_for_confirmation(situation, kind))
-                .or_else(|| waits_for_role(situation, kind, kinds)),
+            Ok(kind) if situation.looks_ahead => {
+                waits_for_members(situation, kind).or_else(|| waits_for_operator(kind))
+            }
             Ok(kind) => {
                 let pause = || pause::waits_for_pause(&pauses, kind);
                 let obstacle = || {
                     let why = removed::waits_for_stop(situation.cib, kind, kinds, &old_files)
                         .or_else(|| takeovers.waits_for_stop(kind))
                         .or_else(|| waits_for_secret(situation.cib, performed(kind)?))
-                        .or_else(|| waits_for_confirmation(situation, kind))
-                        .or_else(|| waits_for_role(situation, kind, kinds))?;
+                        .or_else(|| waits_for_operator(kind))?;
                     obstructed.insert(at);
                     blocked.extend(configured_name(performed(kind)?.resource.as_str()).map(|name| (name, why.clone())));
                     Some(why)

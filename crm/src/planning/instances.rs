@@ -9,7 +9,7 @@ use resource_agents::Outcome;
 use scheduler::facts::Facts;
 use scheduler::facts::digest::ParameterChange;
 use scheduler::facts::timeout::timeout_ms;
-use scheduler::index::ResourceIx;
+use scheduler::index::{NodeIx, ResourceIx};
 use scheduler::situation::InstanceId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -89,20 +89,26 @@ pub(crate) fn read_clones(situation: &Situation<'_>) -> BTreeMap<ResourceId, Clo
     facts.tops.iter().filter(|&&top| facts[top].is_clone()).filter_map(read).collect()
 }
 
-/// Returns the unmanaged instances that run with another definition than that of the cluster file, with their nodes.
-pub(crate) fn outdated_unmanaged(situation: &Situation<'_>) -> BTreeSet<(NodeId, ResourceId)> {
+/// Returns [`Schedule::outdated`](crate::schedule::Schedule::outdated). The turns of a roll-out do not show this,
+/// because people can restart instances by hand.
+pub(crate) fn compare_definitions(situation: &Situation<'_>) -> BTreeMap<(NodeId, ResourceId), bool> {
     let cib = situation.cib;
-    if cib.cluster().unmanaged_services(|it| it.activity() == cib::Activity::Active).is_empty() {
-        return BTreeSet::new();
+    let is_active = |it: &cib::History| it.activity() == cib::Activity::Active;
+    if cib.durable.roll_outs.is_empty() && cib.cluster().unmanaged_services(is_active).is_empty() {
+        return BTreeMap::new();
     }
-    let input = situation.for_scheduler();
+    let mut input = situation.for_scheduler();
+    input.roll_outs.clear();
     let facts = &scheduler::facts::read(&input);
-    let all = facts.all_resources().filter(|&it| facts[it].is_primitive() && !facts[it].managed);
-    let all = all.flat_map(|it| facts[it].on.iter().map(move |&node| (it, node)));
-    let changed = all.filter(|&(it, node)| scheduler::required_change(facts, it, node).is_changed());
-    changed
-        .filter_map(|(it, node)| Some((NodeId::new(&facts[node].name).ok()?, facts[it].base.clone().try_into().ok()?)))
-        .collect()
+    let all = facts.all_resources().filter(|&it| facts[it].is_primitive());
+    let compare = |(it, at): (ResourceIx, NodeIx)| {
+        let (node, id) = (NodeId::new(&facts[at].name).ok()?, ResourceId::try_from(facts[it].base.clone()).ok()?);
+        let is_compared = !facts[it].managed || cib::roll_out_of(cib, &id).is_some();
+        let differs = is_compared.then(|| scheduler::required_change(facts, it, at).is_changed())?;
+        // After a failure, the results may not show the definition.
+        (differs || !facts[it].failed).then_some(((node, id), differs))
+    };
+    all.flat_map(|it| facts[it].on.iter().map(move |&at| (it, at))).filter_map(compare).collect()
 }
 
 fn read_instances(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clone: ResourceIx) {

@@ -9,6 +9,7 @@ use cib::{Activity, BlockedResource, Cib, History, InstanceHistory, NodeState};
 use config::{AgentRef, NodeId, OnFail, OperationName, ResourceId, Service};
 use resource_agents::ActionReport;
 use scheduler::facts::Facts;
+use scheduler::reason::Reason;
 
 /// State of a resource, or of one of its instances, on one node.
 struct KnownInstance<'a> {
@@ -105,9 +106,10 @@ fn summarize_instance(
         },
         unmonitored: history.records.iter().all(|it| it.report.interval.is_none())
             && !cib.cluster().is_managed(node, id),
-        outdated: cib.durable.roll_outs.values().any(|it| it.is_outdated(id, node))
-            || cib.status.is_restart_due(id, history)
-            || schedule.is_some_and(|it| it.outdated.contains(&(node.clone(), id.clone()))),
+        outdated: cib.status.is_restart_due(id, history)
+            || schedule
+                .and_then(|it| it.outdated.get(&(node.clone(), id.clone())).copied())
+                .unwrap_or_else(|| cib.durable.roll_outs.values().any(|it| it.is_outdated(id, node))),
     })
 }
 
@@ -325,12 +327,9 @@ fn unstoppable_note(cib: &Cib, name: &ResourceId, places: &[KnownInstance<'_>]) 
         .iter()
         .filter(|it| it.is_online() && it.history.activity() == Activity::Doubtful && it.history.runs_since == 0);
     let node = failed.find(|it| cib.cluster().manages_nothing(it.node))?.node;
-    (!cib.definitions.may_run_everywhere(name)).then(|| {
-        format!(
-            "cannot start, restart or move: it may run on {node}, where it has failed in maintenance mode; correct the \
-             cause, then run: paceline resource cleanup {name}"
-        )
-    })
+    let reason = Reason::FailedInMaintenance { resource: name.to_string(), node: node.to_string() };
+    let is_single = !cib.definitions.may_run_everywhere(name) || cib.definitions.instance_limit(name) == Some(1);
+    is_single.then(|| format!("cannot start, restart or move: {reason}"))
 }
 
 /// Explains why a resource is not in its target state.

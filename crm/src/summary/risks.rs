@@ -68,6 +68,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     risks.append(&mut own);
     let suspects = find_suspects(cib);
     add_node_risks(cib, &suspects, &mut risks);
+    risks.extend(cib.unverified_risks());
     risks.extend(cib.fencing().unstable_risks());
     add_fencing_risks(cib, &mut risks);
     add_agent_risks(cib, &suspects, &mut risks);

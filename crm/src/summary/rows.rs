@@ -75,7 +75,7 @@ fn changed_resources<'r>(old: &'r Rows, new: &'r Rows) -> Option<BTreeSet<&'r st
         for it in [old, new] {
             names.extend(it.staying.keys().chain(it.unpromoted.keys()).chain(it.blocked_starts.keys()));
             names.extend(it.after_jobs.keys().chain(it.wait_reasons.keys()));
-            names.extend(it.pauses.iter().map(|it| &it.resource).chain(it.outdated.iter().map(|it| &it.1)));
+            names.extend(it.pauses.iter().map(|it| &it.resource).chain(it.outdated.keys().map(|it| &it.1)));
         }
     }
     Some(names.into_iter().map(ResourceId::base_name).collect())

@@ -124,7 +124,7 @@ impl Definitions {
     }
 
     /// Returns the maximum number of instances of a resource; `None` if all nodes may run an identical one.
-    pub(crate) fn instance_limit(&self, resource: &ResourceId) -> Option<usize> {
+    pub fn instance_limit(&self, resource: &ResourceId) -> Option<usize> {
         let (clone, nodes) =
             (self.chain_to_clone(resource), self.nodes.values().filter(|it| !it.is_vote_only()).count());
         let limits = self.possible_values(&clone, |meta| meta.clone_max).into_iter();
@@ -225,7 +225,7 @@ impl Definitions {
     }
 
     /// Returns `true` unless a resource is certainly probed on a node, whatever the results of rules are.
-    pub(crate) fn may_skip_probe(&self, resource: &ResourceId, node: &NodeId) -> bool {
+    pub fn may_skip_probe(&self, resource: &ResourceId, node: &NodeId) -> bool {
         let around = self.enclosing_chain(resource.base_name());
         let is_uncertain = |it: &&Location| {
             matches!(it.preference, LocationPreference::Rules(_)) || !certainly_applies(&it.subject, &around)

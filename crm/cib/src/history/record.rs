@@ -117,11 +117,6 @@ impl<'c> Cluster<'c> {
         let holders = self.possible_holders(node, resource);
         holders.filter(move |(_, it)| it.resources.instances(resource.base_name()).any(is_unknown)).map(|it| it.0)
     }
-
-    /// Checks that a cleanup can apply to this resource, which may no longer be in the cluster file.
-    pub fn check_cleanup(self, resource: &ResourceId) -> Result<(), RefusedChange> {
-        if self.nodes.knows(resource) { Ok(()) } else { self.check_resource(resource) }
-    }
 }
 
 impl Status {
@@ -382,6 +377,19 @@ impl Cib {
         ChangeNews::Recorded { node: node.clone(), report: report.clone() }
     }
 
+    /// Checks the arguments of [`Cib::cleanup`]. The resource may no longer be in the cluster file.
+    pub fn check_cleanup(
+        &self,
+        resource: Option<&ResourceId>,
+        node: Option<&NodeId>,
+        is_stopped: bool,
+    ) -> Result<(), RefusedChange> {
+        let unknown = resource.filter(|it| !self.status.nodes.knows(it) && !self.status.unverified.contains_key(*it));
+        unknown.map_or(Ok(()), |it| self.cluster().check_resource(it))?;
+        node.map_or(Ok(()), |it| self.cluster().check_node(it))?;
+        resource.zip(node).filter(|_| is_stopped).map_or(Ok(()), |(name, node)| self.check_confirmation(name, node))
+    }
+
     /// Deletes failures and histories, so that resources are probed again. `None` selects all. With `is_stopped`, an
     /// operator confirms that they are stopped on this node.
     pub fn cleanup(
@@ -390,16 +398,8 @@ impl Cib {
         node: Option<&NodeId>,
         is_stopped: bool,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
-        if let Some(node) = node {
-            self.cluster().check_node(node)?;
-        }
-        let wanted = match resource {
-            Some(resource) => {
-                self.cluster().check_cleanup(resource)?;
-                Some(self.definitions.primitives(resource))
-            }
-            None => None,
-        };
+        self.check_cleanup(resource, node, is_stopped)?;
+        let wanted = resource.map(|it| self.definitions.primitives(it));
         let unmanaged = resource.map(|_| self.cluster().adoptable_instances(node)).unwrap_or_default();
         let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
         let is_meant =
@@ -432,7 +432,10 @@ impl Cib {
             }
         }
         adopted.iter().for_each(|(node, id)| self.adopt(node, id));
-        cleaned |= node.is_some_and(|node| is_stopped && self.confirm_stopped(node, is_meant));
+        if let Some(node) = node.filter(|_| is_stopped) {
+            self.confirm_stopped(node, is_meant);
+            cleaned = true;
+        }
         self.recheck_resources(&sent);
         Ok(cleaned.then(|| ChangeNews::Cleaned { resource: resource.cloned(), node: node.cloned() }))
     }

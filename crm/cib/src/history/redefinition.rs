@@ -3,24 +3,36 @@
 //! With the new definition, an agent may not recognize a copy that runs with the old one. So the service is probed
 //! before the cluster file changes. Where that gives no answer, no later probe can: see [`ProbeState::Unverifiable`].
 //! The same holds if a rule changes the parameters, because no probe can precede that.
+//!
+//! A change that ends the probes on a node, such as `discovery = "never"`, hides a copy in the same way.
 
-use crate::{Activity, Cib, Definition, History, LastProbes, NodeState, ProbeState};
+use crate::{Activity, Cib, Definition, Definitions, History, LastProbes, NodeState, ProbeState};
 use config::{Config, NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-/// Digests of the parameters of unverified primitives, by node. Has only those whose parameters depend on rules.
-pub type ParameterDigests = BTreeMap<ResourceId, BTreeMap<NodeId, String>>;
+/// Digests of the parameters with which unverified primitives are probed, by node; `None` where a rule prevents the
+/// probe. Has only the primitives for which this depends on rules.
+pub type ParameterDigests = BTreeMap<ResourceId, BTreeMap<NodeId, Option<String>>>;
 
 impl Cib {
     /// Returns the primitives that must be probed before `next` replaces the cluster file. Those that it removes
     /// count too, because they may return with another definition.
-    pub fn unverified_changes(&self, next: &Config) -> BTreeSet<ResourceId> {
-        let renames = LazyCell::new(|| self.renamed_by(next));
-        let all = self.config.resources.keys().filter(|name| !self.unverified_nodes(name).is_empty());
-        let changed = all.filter(|name| !self.config.has_same_service(next, name.as_str()));
-        changed.filter(|name| !renames.contains_key(*name)).cloned().collect()
+    pub fn unverified_changes(&self, next: &Arc<Config>) -> BTreeSet<ResourceId> {
+        let new = LazyCell::new(|| (Definitions::new(Arc::clone(next)), self.renamed_by(next)));
+        let hides_copy = |name: &ResourceId, node: &NodeId| {
+            let (file, later) = (&new.0, new.1.get(name).unwrap_or(name));
+            !file.is_probed(later, node)
+                || file.may_skip_probe(later, node) && !self.definitions.may_skip_probe(name, node)
+        };
+        let is_changed = |name: &&ResourceId| {
+            let nodes = self.unverified_nodes(name);
+            !nodes.is_empty() && !self.config.has_same_service(next, name.as_str()) && !new.1.contains_key(*name)
+                || nodes.iter().any(|node| hides_copy(name, node))
+        };
+        self.config.resources.keys().filter(is_changed).cloned().collect()
     }
 
     /// Returns `true` while a probe that must precede the change of a primitive has no result.
@@ -44,7 +56,7 @@ impl Cib {
     }
 
     /// Records what is unknown about the services that `next` changes. Must precede the change.
-    pub(crate) fn mark_redefined(&mut self, next: &Config) {
+    pub(crate) fn mark_redefined(&mut self, next: &Arc<Config>) {
         for name in &self.unverified_changes(next) {
             self.status.parameter_digests.remove(name);
             for node in &self.unverified_nodes(name) {
@@ -57,7 +69,8 @@ impl Cib {
     pub(super) fn set_parameter_digests(&mut self, now: &ParameterDigests) {
         for (name, nodes) in &std::mem::replace(&mut self.status.parameter_digests, now.clone()) {
             for node in &self.unverified_nodes(name) {
-                if nodes.get(node).zip(now.get(name).and_then(|it| it.get(node))).is_some_and(|it| it.0 != it.1) {
+                let both = nodes.get(node).zip(now.get(name).and_then(|it| it.get(node)));
+                if both.is_some_and(|(old, new)| old.is_some() && old != new) {
                     self.redefine(name, node, true);
                 }
             }

@@ -10,6 +10,7 @@
 use crate::{Activity, ChangeNews, Cib, CibChange, Definitions, Generation, History, ViewContext};
 use api::RefusedChange;
 use api::control::Refusal;
+use api::risk::{Risk, RiskKind};
 use config::{Config, NodeId, OperationName, Renames, ResourceId};
 use resource_agents::ActionReport;
 use serde::{Deserialize, Serialize};
@@ -307,19 +308,49 @@ impl Cib {
         }
     }
 
-    /// Records an operator's confirmation that the selected services are stopped on a node. Returns `true` if one of
-    /// them waits for this. It then also covers the removed resources that it may have inherited this from.
-    pub(crate) fn confirm_stopped(&mut self, node: &NodeId, is_selected: impl Fn(&ResourceId) -> bool) -> bool {
-        let mut failed = self.unverified_entries();
-        let waits = |name: &ResourceId| is_selected(name) && self.is_managed_anywhere(name);
-        failed.retain(|(name, on, state)| {
-            on == node && *state > ProbeState::Due && (waits(name) || !self.config.resources.contains_key(name))
-        });
-        let is_awaited = failed.iter().any(|(name, ..)| waits(name));
-        for (name, ..) in failed.iter().filter(|_| is_awaited) {
-            self.set_probe_state(name, node, self.cluster().is_unmanaged(node, name).then_some(ProbeState::Confirmed));
+    /// Refuses a confirmation that would have no effect.
+    pub(super) fn check_confirmation(&self, resource: &ResourceId, node: &NodeId) -> Result<(), RefusedChange> {
+        let mut waiting = self.definitions.primitives(resource);
+        waiting.retain(|it| self.probe_state(it, node) > Some(ProbeState::Due));
+        let (what, hint) = if waiting.is_empty() {
+            (format!("{resource} waits for no confirmation on {node}"), "to see what it needs: paceline status")
+        } else if !waiting.iter().any(|it| self.accepts_confirmation(it)) {
+            (
+                format!("{resource} is unmanaged, so it may still be started by hand"),
+                "first manage it, or end maintenance mode",
+            )
+        } else {
+            return Ok(());
+        };
+        Err(RefusedChange::new(Refusal::Invalid, what, Some(hint)))
+    }
+
+    /// Records an operator's confirmation that the selected services are stopped on a node.
+    pub(super) fn confirm_stopped(&mut self, node: &NodeId, is_selected: impl Fn(&ResourceId) -> bool) {
+        for (name, on, state) in &self.unverified_entries() {
+            if on == node && *state > ProbeState::Due && is_selected(name) && self.accepts_confirmation(name) {
+                let stays = self.config.resources.contains_key(name) && self.cluster().is_unmanaged(node, name);
+                self.set_probe_state(name, node, stays.then_some(ProbeState::Confirmed));
+            }
         }
-        is_awaited
+    }
+
+    fn accepts_confirmation(&self, name: &ResourceId) -> bool {
+        !self.config.resources.contains_key(name) || self.is_managed_anywhere(name)
+    }
+
+    /// Returns the risks of deleted resources that may still run, although no result shows it.
+    pub fn unverified_risks(&self) -> impl Iterator<Item = Risk> {
+        let deleted = self.status.unverified.iter().filter(|(name, _)| !self.config.resources.contains_key(*name));
+        deleted.filter_map(|(name, nodes)| {
+            let (node, _) = nodes.iter().find(|(_, state)| **state > ProbeState::Due)?;
+            let text = format!(
+                "{name} is no longer in the cluster file, but may still run on {node}, where it was unmanaged and could \
+                 not be checked. Make sure that it is stopped there, then run"
+            );
+            let remedy = format!("paceline resource cleanup {name} --on {node} --confirm-stopped");
+            Some(Risk::new(RiskKind::Removed, name, text).with_remedy(remedy))
+        })
     }
 
     /// Stores the entries after a change, before which the version was `before`. Probes that have worked need no
@@ -334,6 +365,7 @@ impl Cib {
             })
         };
         let needs_version = match news {
+            ChangeNews::Unmanaged(_) if self.status.parameter_digests != self.durable.parameter_digests => true,
             _ if now.is_empty() => !stored.is_empty(),
             ChangeNews::Recorded { report, .. } => is_outdated(report.resource.base_name()),
             ChangeNews::Remote { turns, .. } if turns.is_empty() => false,
@@ -345,6 +377,7 @@ impl Cib {
         };
         if self.durable.generation != before {
             self.durable.unverified.clone_from(&self.status.unverified);
+            self.durable.parameter_digests.clone_from(&self.status.parameter_digests);
         } else if needs_version && context.quorate {
             self.create_version(context);
         }

@@ -62,6 +62,12 @@ fn is_probe_due(plan: &Plan<'_, '_>, resource: ResourceIx, node: NodeIx) -> bool
     is_probed(plan, node) && !is_known && !has_probe(resource) && !facts.any_part(facts.top_level(resource), &has_probe)
 }
 
+/// Returns a test of whether the constraints allow a probe of a resource on a node.
+pub fn probe_test(facts: &Facts<'_>) -> impl Fn(ResourceIx, NodeIx) -> bool {
+    let limits = collect_probe_limits(&crate::constraint::resolve(facts));
+    move |resource, node| limits.allows_probe(facts, resource, node)
+}
+
 /// Collects the limits that location constraints set for probes.
 pub(super) fn collect_probe_limits(constraints: &Constraints) -> ProbeLimits {
     let mut found = ProbeLimits { never: BTreeSet::new(), exclusive: BTreeMap::new() };

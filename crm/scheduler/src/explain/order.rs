@@ -65,6 +65,9 @@ impl Explainer<'_, '_> {
         let order =
             order.map(|it| format!(" ({})", describe_constraint("order constraint", &it.id))).unwrap_or_default();
         let because = match (action.key.task, action.key.node) {
+            (Task::Stop | Task::Demote, Some(node)) if !self.facts[resource].on.contains(&node) => {
+                format!("it waits as long as {first} runs on {}, which has to stop first", self.node_name(node))
+            }
             (Task::Stop | Task::Demote, Some(node)) => {
                 format!(
                     "it stays on {} as long as {first} runs there, which has to stop before it",

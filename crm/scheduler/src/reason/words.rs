@@ -69,6 +69,13 @@ impl fmt::Display for Reason {
                     "it needs an instance of {first} on the same node (`interleave`), and none is assigned there"
                 );
             }
+            Reason::FailedInMaintenance { resource, node } => {
+                return write!(
+                    f,
+                    "{resource} may run on {node}, where it has failed in maintenance mode; correct the cause, then \
+                     run: paceline resource cleanup {resource}"
+                );
+            }
             Reason::Unseen(node) => return write!(f, "{node} has not been seen since the cluster started"),
             Reason::Moves { to, because: Some(because) } => return write!(f, "it moves to {to}: {because}"),
             Reason::Moves { to, because: None } => return write!(f, "it moves to {to}, which has a higher score"),

@@ -2,6 +2,7 @@
 
 use crate::node::Member;
 use crate::node::member::Answer;
+use crate::node::plan::roll_out::is_on;
 use crate::node::plan::scheduler_request::RequestSubject;
 use crate::node::plan::what_if::unsynced_refusal;
 use crate::planning::unmanaged_at;
@@ -164,7 +165,9 @@ fn check_override(member: &Member, edit: &OverrideEdit) -> Result<(), RefusedCha
 pub(crate) fn apply_override(member: &mut Member, now: Moment, client: ClientId, edit: OverrideEdit) -> Answer {
     check_override(member, &edit)?;
     let changes = edit.apply_to(&mut member.cib().durable.overrides.clone());
-    if changes && edit.begins_move() {
+    // An earlier move to this node may have failed.
+    let is_elsewhere = edit.destination().is_some_and(|(name, node)| !is_on(member.cib(), name, node));
+    if changes && edit.begins_move() || is_elsewhere {
         return member.request_for_client(now, client, RequestSubject::Move(edit));
     }
     member.submit(now, client, CibChange::Override(edit))
@@ -218,12 +221,7 @@ pub(crate) fn set_attribute(
 
 fn cleanup(member: &Member, resource: Option<ResourceId>, node: Option<NodeId>, is_stopped: bool) -> Checked {
     member.check_change_allowed()?;
-    if let Some(resource) = &resource {
-        member.cib().cluster().check_cleanup(resource)?;
-    }
-    if let Some(node) = &node {
-        member.cib().cluster().check_node(node)?;
-    }
+    member.cib().check_cleanup(resource.as_ref(), node.as_ref(), is_stopped)?;
     Ok(CibChange::Cleanup { resource, node, is_stopped })
 }
 

@@ -63,7 +63,7 @@ pub(super) fn plan_with_steps(situation: &Situation<'_>, pace: Pace) -> Result<S
 }
 
 /// Returns `true` if a dependent is on a node; for a clone, its promoted role.
-pub(super) fn is_on(cib: &Cib, dependent: &ResourceId, node: &NodeId) -> bool {
+pub(crate) fn is_on(cib: &Cib, dependent: &ResourceId, node: &NodeId) -> bool {
     let (names, is_clone) =
         (cib.definitions.primitives(dependent), cib.definitions.promotable_clone(dependent).is_some());
     let histories = cib.status.nodes.get(node).into_iter().flat_map(|status| &status.resources);

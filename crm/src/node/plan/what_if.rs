@@ -1,7 +1,8 @@
 //! Previews: plans for a copy of the CIB. They change nothing, and any member can make them.
 
+use super::disruption::operations;
 use super::forecast::{assume_scores, assume_started, preview_to_end};
-use super::roll_out::{Pace, plan_with_steps};
+use super::roll_out::{Pace, is_on, plan_with_steps};
 use crate::host_check::HostNeeds;
 use crate::planning::{self, Situation, exclusion_reason, unmanaged_at};
 use crate::schedule::{MisplacedResource, Schedule, TargetPlace, format_reasons};
@@ -9,9 +10,10 @@ use crate::summary::misplaced_resources;
 use api::control::{ControlResponse, PlannedAction, Refusal};
 use api::{OverrideEdit, RefusedChange, join_names};
 use cib::{Cib, NodeState, ProposedFile};
-use config::{NodeId, ResourceId};
+use config::{NodeId, OperationName, ResourceId};
 use membership::Incarnation;
-use std::collections::BTreeMap;
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Returns the schedule, with the reasons why resources run nowhere or stay where they should not be.
@@ -33,7 +35,7 @@ pub(crate) fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> 
         }
     }
     schedule.after_jobs = moves_after_jobs(situation, &schedule);
-    schedule.outdated = planning::outdated_unmanaged(situation);
+    schedule.outdated = planning::compare_definitions(situation);
     schedule.unpromoted = planning::explain_unpromoted(situation, &unpromoted_clones(situation.cib, &schedule));
     schedule
 }
@@ -135,21 +137,74 @@ pub(crate) fn check_move(situation: &Situation<'_>, edit: &OverrideEdit) -> Resu
     edit.apply_to(&mut copy.durable.overrides);
     let moved = Situation { cib: &copy, ..*situation };
     let schedule = schedule_with_reasons(&moved)?;
-    for primitive in cib.definitions.primitives(resource) {
-        let there = |places: &Vec<TargetPlace>| {
-            places.iter().any(|place| place.node == *node && (place.promoted || !promotable))
-        };
-        if schedule.placement.get(&primitive).is_some_and(|places| !there(places)) {
-            let why = exclusion_reason(&moved, &primitive, node)
-                .or_else(|| Some(schedule.reasons.get(&primitive)?.join("; ")))
-                .unwrap_or_else(|| "a mandatory score keeps it on another node".to_owned());
-            let what = if promotable { "promoted on" } else { "moved to" };
-            let message = format!("{resource} cannot be {what} {node}: {why}");
-            let hint = format!("see: paceline explain {resource} --node {node}");
-            return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
+    let obstacle = moved_primitives(cib, &schedule, resource).into_iter().find_map(|name| {
+        let mut places = schedule.placement.get(&name)?.iter();
+        if places.any(|place| place.node == *node && (place.promoted || !promotable)) {
+            lasting_wait(&moved, &schedule, &name, node)
+        } else {
+            Some(placement_obstacle(&moved, &schedule, &name, node))
         }
+    });
+    let Some(why) = obstacle.or_else(|| left_behind(situation, &schedule)) else { return Ok(()) };
+    let what = if promotable { "promoted on" } else { "moved to" };
+    let hint = format!("see: paceline explain {resource} --node {node}");
+    Err(RefusedChange::new(Refusal::Invalid, format!("{resource} cannot be {what} {node}: {why}"), Some(&hint)))
+}
+
+/// Returns the primitives that a move must bring to its target. Disabled members of a group do not count.
+fn moved_primitives(cib: &Cib, schedule: &Schedule, resource: &ResourceId) -> Vec<ResourceId> {
+    let all = cib.definitions.primitives(resource);
+    let wanted = Vec::from_iter(all.iter().filter(|it| !schedule.intended.contains(*it)).cloned());
+    if wanted.is_empty() { all } else { wanted }
+}
+
+/// Explains why a moved primitive is not assigned to its target node.
+fn placement_obstacle(moved: &Situation<'_>, schedule: &Schedule, name: &ResourceId, node: &NodeId) -> String {
+    let cib = moved.cib;
+    let around = cib.definitions.enclosing_chain(name.as_str());
+    let is_promotable = cib.definitions.promotable_clone(name).is_some();
+    let mut places = schedule.placement[name].iter().filter(|it| it.promoted || !is_promotable);
+    let unmanaged = places.find(|it| cib.cluster().is_unmanaged(&it.node, name));
+    let is_related = |other: &ResourceId| around.first().is_some_and(|top| top.chain(other.as_str()).is_some());
+    let rival = cib.durable.overrides.moves.iter().find(|(other, to)| *to != node && is_related(other));
+    unmanaged
+        .map(|it| format!("{name} is unmanaged on {}", it.node))
+        .or_else(|| {
+            rival.map(|(other, to)| format!("{other} was moved to {to}; first run: paceline resource clear {other}"))
+        })
+        .or_else(|| exclusion_reason(moved, name, node))
+        .or_else(|| Some(schedule.reasons.get(name)?.join("; ")))
+        .unwrap_or_else(|| "a mandatory score keeps it on another node".to_owned())
+}
+
+/// Returns the reason why a primitive that is assigned to its target node does not get there without an operator.
+fn lasting_wait(moved: &Situation<'_>, schedule: &Schedule, name: &ResourceId, node: &NodeId) -> Option<String> {
+    let arrives = operations(schedule).any(|it| {
+        let is_arrival = it.name.brings_up() || it.name == OperationName::Promote;
+        is_arrival && it.node == *node && it.resource.base_name() == name.as_str()
+    });
+    let histories = moved.cib.status.nodes.online().flat_map(|(_, it)| it.resources.values());
+    let pending = BTreeSet::from_iter(histories.flat_map(|it| it.pending.values()).map(|it| it.key.name));
+    // The wait may be for a stop in progress.
+    if arrives || pending.contains(&OperationName::Stop) || is_on(moved.cib, name, node) {
+        return None;
     }
-    Ok(())
+    let is_idle = pending.is_empty() && schedule.held.is_empty();
+    let stay = schedule.staying.get(name).filter(|_| !schedule.held_resources.contains(name)).map(|it| &it.because);
+    schedule.wait_reasons.get(name).or(stay).cloned().or_else(|| {
+        // The explanation of a clone may concern another instance.
+        let is_clone = moved.cib.definitions.may_run_everywhere(name);
+        let explain = || planning::explain(moved, std::slice::from_ref(name)).remove(name).filter(|_| !is_clone);
+        (is_idle && schedule.graph.is_empty() || schedule.intended.contains(name))
+            .then(|| explain().unwrap_or_else(|| "it waits for another resource".to_owned()))
+    })
+}
+
+/// Describes a resource that must follow a move, and cannot.
+fn left_behind(before: &Situation<'_>, moved: &Schedule) -> Option<String> {
+    let known = LazyCell::new(|| run_scheduler(before).map(|it| it.wait_reasons).unwrap_or_default());
+    let (name, why) = moved.wait_reasons.iter().find(|(name, _)| !known.contains_key(*name))?;
+    Some(format!("{name} could not follow: {why}"))
 }
 
 /// Returns the first temporary move that is complete: the resource runs on the target and would stay without the move,
@@ -165,7 +220,7 @@ pub(crate) fn completed_move(situation: &Situation<'_>) -> Option<OverrideEdit> 
         let schedule = run_scheduler(&Situation { cib: &copy, ..*situation }).ok()?;
         let promotable = situation.cib.definitions.promotable_clone(resource).is_some();
         let is_there = |placement: &BTreeMap<ResourceId, Vec<TargetPlace>>| {
-            situation.cib.definitions.primitives(resource).iter().all(|primitive| {
+            moved_primitives(situation.cib, &schedule, resource).iter().all(|primitive| {
                 let places = placement.get(primitive).map(Vec::as_slice).unwrap_or_default();
                 places.iter().any(|place| place.node == *at && (place.promoted || !promotable))
             })

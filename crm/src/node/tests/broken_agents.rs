@@ -363,7 +363,9 @@ fn a_start_waits_for_the_operator_if_the_agent_was_lost_in_maintenance() {
         assert_eq!(scenario.cluster.summary("beta").resources[0].state.as_str(), "blocked");
         let cleanups = [(Some("site"), None), (None, Some(host)), (Some("site"), Some(host))]
             .map(|(name, on)| (ControlRequest::Cleanup { resource: name.map(resource), node: on.map(node) }, 0));
-        for (request, copies) in cleanups.into_iter().chain([(confirm_stopped("site", host), 1)]) {
+        for (request, copies) in
+            cleanups.into_iter().chain(["site", "web"].map(|name| (confirm_stopped(name, host), 1)))
+        {
             scenario.request(request);
             scenario.wait(20);
             assert_eq!(scenario.cluster.running.len(), copies, "{}", scenario.cluster.last_events(40));

@@ -3,7 +3,7 @@
 
 use super::THREE;
 use super::chaos::seeds;
-use super::cluster::{Cluster, apply, confirm_stopped, file, node, node_mode, resource};
+use super::cluster::{Cluster, apply, confirm_stopped, file, node, node_mode, refusal, resource};
 use super::remote::far;
 use crate::remote::RemoteInput;
 use Step::*;
@@ -242,6 +242,71 @@ fn a_restart_waits_while_a_probe_has_failed_on_a_node_in_maintenance() {
     assert_eq!(it.copies(), ["web--web0 on alpha"]);
     [Repair, Cleanup].into_iter().for_each(|step| it.take(step));
     assert_eq!(it.copies(), ["web--web1 on alpha"]);
+}
+
+#[test]
+fn a_deleted_service_that_could_not_be_checked_is_a_risk_until_its_stop_is_confirmed() {
+    let mut it = Scenario::after(true, &[MoveByHand("gamma"), Break("gamma", 5), Cleanup]);
+    assert!(refusal(it.cluster.ask("beta", confirm_stopped("web", "gamma"))).contains("is unmanaged"));
+    it.request("beta", apply(&file(THREE, &(far() + MAINTENANCE))));
+    for (step, is_risk) in [(RestartMembers, true), (Declare, true), (StopByHand, true), (Confirm("gamma"), false)] {
+        it.take(step);
+        let risks = it.cluster.summary("beta").risks;
+        assert_eq!(risks.iter().any(|it| it.text.contains("may still run on gamma")), is_risk, "{step:?}: {risks:?}");
+    }
+}
+
+#[test]
+fn the_status_shows_which_instances_were_restarted_by_hand() {
+    for cleanup in [Cleanup, Declare] {
+        let mut it =
+            Scenario::with("many", "[clones.all]\nresource = 'many'\nmin-healthy-time = '1h'", true, &[Change]);
+        it.cluster.running.retain(|(host, _)| host.as_str() != "gamma");
+        it.cluster.running.insert((node("gamma"), "many--web1".to_owned()));
+        for step in [cleanup, Manage] {
+            it.take(step);
+            for instance in it.cluster.summary("beta").resources.remove(0).instances {
+                let is_old = it.cluster.running.contains(&(instance.node.clone(), "many--web0".to_owned()));
+                assert_eq!(instance.outdated, is_old, "{cleanup:?}, {step:?}: {instance:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_rule_hides_no_copy_if_its_result_changes_while_no_daemon_runs() {
+    let rule = "sets = [{ of = 'params', values = { file = 'new' }, rule = 'release eq new', score = 9 }]";
+    let mut it = Scenario::with("web", rule, true, &[MoveByHand("gamma")]);
+    THREE.iter().for_each(|host| it.cluster.kill_daemon(host));
+    // This has the effect of a date that passes.
+    it.rest = rule.replace("release eq new", "#uname eq gamma").leak();
+    it.cluster.disks.values_mut().for_each(|disk| disk.text = disk.text.replace(rule, it.rest));
+    [Repair, Manage, Cleanup].into_iter().for_each(|step| it.take(step));
+    assert_eq!(it.copies(), ["web--web0 on gamma"]);
+    assert!(it.cluster.summary("beta").resources[0].wait_reason.is_some());
+}
+
+#[test]
+fn the_end_of_probes_on_a_node_hides_no_copy() {
+    let location = |rest| &*format!("[[location]]\nresource = 'web'\n{rest}").leak();
+    let rule = location("rule = 'release eq new'\nscore = 'never'\ndiscovery = 'never'");
+    for (before, after) in [
+        ("", location("node = 'gamma'\nscore = 'never'\ndiscovery = 'never'")),
+        ("", location("node = 'alpha'\nscore = 1\ndiscovery = 'exclusive'")),
+        ("", rule),
+        (rule, rule),
+    ] {
+        let mut it = Scenario::with("web", before, true, &[MoveByHand("gamma")]);
+        it.cluster.set_attribute("gamma", "release", Some("new"));
+        it.rest = after;
+        it.apply_file(false);
+        it.take(Manage);
+        if before == after {
+            assert_eq!(it.copies(), ["web--web0 on gamma"]);
+            [StopByHand, Confirm("gamma")].into_iter().for_each(|step| it.take(step));
+        }
+        assert_eq!(it.copies(), ["web--web0 on alpha"], "{after}\n{}", it.cluster.last_events(40));
+    }
 }
 
 #[test]

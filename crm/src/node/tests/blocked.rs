@@ -1,0 +1,104 @@
+//! Starts and moves that cannot happen without an operator are neither made nor announced.
+
+use super::THREE;
+use super::cluster::{Cluster, confirm_stopped, file, move_to, node_mode, refusal, target_role};
+use api::control::ControlRequest;
+use config::{NodeMode, TargetRole};
+use std::time::Duration;
+
+const GROUP: &str = "[groups.all]\nmembers = ['disk', 'web']";
+
+/// Starts `disk` on alpha, and `web` with these further options and tables.
+fn started(rest: &str) -> Cluster {
+    let disk = "[resources.disk]\nagent = 'ocf:test:disk'\nmonitor = '1s'\nprefer.alpha = 9";
+    let mut cluster =
+        Cluster::new(THREE, &file(THREE, &format!("{disk}\n[resources.web]\nagent = 'ocf:test:web'\n{rest}\n")));
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(30));
+    cluster
+}
+
+fn change(cluster: &mut Cluster, request: ControlRequest) {
+    cluster.change("beta", request);
+    cluster.pass(Duration::from_secs(6));
+}
+
+fn fail_probe_in_maintenance(cluster: &mut Cluster, name: &str) {
+    change(cluster, node_mode("gamma", Some(NodeMode::Maintenance)));
+    cluster.failing.insert(format!("check {name} on gamma"));
+    change(cluster, ControlRequest::Cleanup { resource: None, node: None });
+}
+
+#[track_caller]
+fn expect_refusal(cluster: &mut Cluster, request: ControlRequest, reason: &str) {
+    let message = refusal(cluster.ask("beta", request));
+    assert!(message.contains(reason), "{message}");
+}
+
+#[test]
+fn a_failed_probe_in_maintenance_blocks_the_whole_group() {
+    let (cluster, reason) = (&mut started(GROUP), "web may run on gamma");
+    fail_probe_in_maintenance(cluster, "web");
+    expect_refusal(cluster, move_to("all", "beta"), reason);
+    expect_refusal(cluster, confirm_stopped("web", "gamma"), "waits for no confirmation");
+    cluster.running.retain(|(_, service)| service != "disk");
+    cluster.pass(Duration::from_secs(5));
+    let resources = cluster.summary("beta").resources;
+    assert!(resources.iter().all(|it| it.note.as_ref().is_some_and(|it| it.contains(reason))), "{resources:?}");
+}
+
+#[test]
+fn a_move_leaves_no_dependent_behind() {
+    let cluster = &mut started("with = 'disk'");
+    fail_probe_in_maintenance(cluster, "web");
+    expect_refusal(cluster, move_to("disk", "beta"), "web could not follow");
+}
+
+#[test]
+fn a_blocked_dependent_prevents_a_move() {
+    let monitor = "operations = [{ name = 'monitor', interval = '1s', on-fail = 'block' }]";
+    let cluster = &mut started(&format!("after = 'disk'\nprefer.gamma = 9\n{monitor}"));
+    cluster.failing.insert("check web".to_owned());
+    cluster.pass(Duration::from_secs(3));
+    expect_refusal(cluster, move_to("disk", "beta"), "as long as web runs on gamma");
+}
+
+#[test]
+fn a_failed_probe_does_not_count_as_a_start() {
+    let cluster = &mut started("after = 'disk'");
+    change(cluster, target_role("disk", TargetRole::Stopped));
+    expect_refusal(cluster, move_to("web", "alpha"), "disk");
+    fail_probe_in_maintenance(cluster, "disk");
+    change(cluster, target_role("disk", TargetRole::Started));
+    assert_eq!(cluster.place("web"), None);
+    cluster.failing.clear();
+    change(cluster, ControlRequest::Cleanup { resource: None, node: None });
+    assert_eq!(cluster.running.len(), 2);
+}
+
+#[test]
+fn no_member_of_a_group_starts_after_an_unmanaged_one_that_has_failed() {
+    let cluster = &mut started(
+        "managed = false\n[resources.wiki]\nagent = 'ocf:test:wiki'\n[groups.all]\nmembers = ['web', 'wiki']",
+    );
+    cluster.failing.insert("check web on gamma".to_owned());
+    change(cluster, ControlRequest::Cleanup { resource: None, node: None });
+    assert_eq!(cluster.place("wiki"), None);
+}
+
+#[test]
+fn a_failed_move_is_not_up_to_date() {
+    let cluster = &mut started("");
+    cluster.failing.insert("start disk on gamma".to_owned());
+    change(cluster, move_to("disk", "gamma"));
+    expect_refusal(cluster, move_to("disk", "gamma"), "it failed");
+}
+
+#[test]
+fn a_group_moves_without_its_disabled_member() {
+    let cluster = &mut started(GROUP);
+    change(cluster, target_role("web", TargetRole::Stopped));
+    change(cluster, move_to("all", "beta"));
+    assert_eq!(cluster.place("disk").as_deref(), Some("beta"));
+    expect_refusal(cluster, move_to("disk", "gamma"), "paceline resource clear all");
+}

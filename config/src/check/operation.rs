@@ -11,12 +11,33 @@ impl Check<'_, '_, '_> {
     /// Reports invalid operations of all resources.
     pub(super) fn check_operations(&mut self) {
         for resource in self.config.written.resources.iter().flat_map(Resource::with_contents) {
+            self.check_shared_parameters(resource);
             let mut seen = BTreeSet::new();
             for operation in &resource.operations {
                 // Monitors of several roles may share an interval.
                 let again = !seen.insert((&operation.name, operation.interval, operation.options.role));
                 let Some((message, hint)) = self.operation_error(&resource.id, operation, again) else { continue };
                 let span = self.spots.position(&ConfigPart::Operation(operation.id.clone()));
+                self.report.error(span, message, Some(hint.to_owned()));
+            }
+        }
+    }
+
+    /// Reports parameters of the service that are written as those of its start and monitor. A stop gets the present
+    /// parameters of operations, so after a change it would miss the running copy.
+    fn check_shared_parameters(&mut self, resource: &Resource) {
+        let values = |name: &'static str| {
+            let operations = resource.operations.iter().filter(move |it| it.name == name);
+            operations.flat_map(|it| it.params.iter().flat_map(|set| &set.values).map(move |value| (it, value)))
+        };
+        // These only select the depth of checks, and tracing.
+        let is_generic = |name: &str| name.starts_with("OCF_") || name.starts_with("trace_");
+        for (start, value) in values("start").filter(|(_, it)| !is_generic(&it.name)) {
+            if values("monitor").any(|(_, it)| it == value) {
+                let message =
+                    format!("`{}` has the same value for the start and a monitor of `{}`", value.name, resource.id);
+                let hint = "move it to the `params` of the resource, so that a change stops the old service first";
+                let span = self.spots.position(&ConfigPart::Operation(start.id.clone()));
                 self.report.error(span, message, Some(hint.to_owned()));
             }
         }

@@ -110,6 +110,7 @@ fn read_properties(
     values::read_given(&fields, |_| true, &mut own.values);
     values::read_pairs(fields.pairs("other"), &mut own.values, report);
     let peer_defaults = own.values.peer_defaults == Some(true);
+    values::check_set_kinds(&fields, &["properties"], report);
     configuration.properties = std::iter::once(own).chain(values::read_sets(&fields, "properties", report)).collect();
     if !peer_defaults {
         // The lowest score: every configured value takes precedence.
@@ -128,6 +129,7 @@ fn read_properties(
 
 fn read_defaults(file: &Fields<'_>, configuration: &mut Configuration, report: &mut Report<'_>) {
     let Some(fields) = read_single(file, "defaults", &DEFAULTS, report) else { return };
+    values::check_set_kinds(&fields, &["resource", "operation"], report);
     let mut resource = values::read_sets(&fields, "resource", report);
     let mut operation = values::read_sets(&fields, "operation", report);
     if let Some(table) = read_single(&fields, "resource", &DEFAULTS_RESOURCE, report) {
@@ -166,6 +168,7 @@ fn read_node(name: &Located<&str>, fields: &Fields<'_>, kind: NodeKind, report: 
     if fields.choice("role") == "remote" {
         own.values.insert(0, Value::new("#kind", if fields.has(GUEST_OF) { "container" } else { "remote" }));
     }
+    values::check_set_kinds(fields, &["attributes", "utilization"], report);
     let attributes = std::iter::once(own).chain(values::read_sets(fields, "attributes", report)).collect();
     let mut capacity = AttributeSet { id: format!("{}.utilization", name.value), ..AttributeSet::default() };
     values::read_pairs(fields.pairs("utilization"), &mut capacity.values, report);

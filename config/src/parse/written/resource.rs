@@ -198,6 +198,7 @@ fn read_meta(id: &str, fields: &Fields<'_>, report: &mut Report<'_>) -> Vec<Attr
 
 fn read_collective(id: &str, fields: &Fields<'_>, report: &mut Report<'_>) -> Resource {
     report_unsupported_meta(fields, "meta", report);
+    values::check_set_kinds(fields, if fields.supports("params") { &["params", "meta"] } else { &["meta"] }, report);
     let params = if fields.supports("params") { read_sets(id, "params", fields, report) } else { Vec::new() };
     Resource { id: id.to_owned(), meta: read_meta(id, fields, report), params, ..Resource::default() }
 }
@@ -224,6 +225,7 @@ fn read_primitive(
     report: &mut Report<'_>,
 ) -> Resource {
     report_unsupported_meta(fields, "meta", report);
+    values::check_set_kinds(fields, &["params", "meta", "utilization"], report);
     let (template, agent) = match std::ptr::eq(section, &TEMPLATE) {
         true => (None, agent::read_template(fields, report)),
         false => (fields.text("template"), Some(agent::read(id, fields, file, report))),
@@ -266,6 +268,7 @@ fn read_operations(id: &str, fields: &Fields<'_>, spots: &mut Positions, report:
         );
         let Some(name) = of.given_choice("name") else { continue };
         report_unsupported_options(name, &of, report);
+        values::check_set_kinds(&of, &["params", "meta"], report);
         let mut options = OperationOptions::default();
         values::read_given(&of, |option| !matches!(option.name, "name" | "interval"), &mut options);
         values::read_pairs(of.pairs("options"), &mut options, report);

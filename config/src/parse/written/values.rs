@@ -74,6 +74,22 @@ pub(super) fn read_sets<T: Options>(fields: &Fields<'_>, of: &str, report: &mut 
     sets
 }
 
+/// Reports the entries of `sets` that this table would ignore, because their option `of` is none of `kinds`.
+pub(super) fn check_set_kinds(fields: &Fields<'_>, kinds: &[&str], report: &mut Report<'_>) {
+    for table in fields.tables("sets") {
+        let subject = format!("a set of {}", fields.subject);
+        let set = Fields::read_as(&SET, subject, table.span.clone(), table.value, report);
+        if let Some(of) = set.given_choice("of").filter(|it| !kinds.contains(it)) {
+            let hint = format!("`of` can be: {}", kinds.join(", "));
+            report.error(
+                set.span_of("of"),
+                format!("a set of \"{of}\" has no effect in {}", fields.subject),
+                Some(hint),
+            );
+        }
+    }
+}
+
 /// Parses a rule and reports errors in it.
 pub(in crate::parse) fn parse_rule(text: &Located<&str>, report: &mut Report<'_>) -> Option<Rule> {
     match Rule::parse(text.value) {

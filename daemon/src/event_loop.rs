@@ -191,6 +191,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     daemon.host.manager.report_ready();
     let ended = daemon.run_loop(&mut inbox).await;
     daemon.end_invocations_and_clients(&mut inbox).await;
+    daemon.host.key.check_file(&local.node).inspect(|risk| tracing::error!("{}", risk.text));
     if ended.is_ok() {
         daemon.services.delete();
         failures.delete_record();

@@ -14,6 +14,7 @@ mod dampening;
 mod debug;
 mod decisions;
 mod devices;
+mod discovery;
 mod durable;
 mod guests;
 mod incidents;

@@ -1,7 +1,7 @@
 //! Duties of the DC for services that people may start by hand. Both need a clock, which the CIB lacks:
 //!
 //! - It reports what rules make unmanaged, so that probes follow the end of a maintenance window. It also reports
-//!   the parameters that rules give to unmanaged services.
+//!   the parameters that rules give to unmanaged services, and the probes that they prevent.
 //! - It has nodes in maintenance mode probed before a dormant service starts: one that is down, and for which no start
 //!   was planned. A failover does not wait for these nodes, whose agents may not work.
 
@@ -9,7 +9,7 @@ use crate::planning::{Situation, settings_at, unmanaged_at};
 use crate::schedule::{Schedule, performed};
 use cib::{Cib, ParameterDigests, UnmanagedByRules, UnmanagedChange};
 use config::written::Resource;
-use config::{Discovery, OperationName, ResourceId};
+use config::{Discovery, LocationPreference, NodeId, OperationName, ResourceId};
 use scheduler::facts::{digest, operation};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -56,7 +56,7 @@ impl DormantServices {
 /// Returns the change that the CIB needs before a plan for this situation.
 pub(super) fn changed_rules(situation: &Situation<'_>) -> Option<UnmanagedChange> {
     let Situation { cib, wall_ms, .. } = *situation;
-    let mut now = UnmanagedByRules::default();
+    let mut now = UnmanagedByRules { unprobed: prevented_probes(situation), ..UnmanagedByRules::default() };
     let managed = Vec::from_iter(cib.config.nodes.keys().filter(|it| !cib.cluster().is_in_maintenance(it)));
     // These checks save the evaluation of all settings.
     if cib.definitions.possibly_unmanaged().iter().any(|it| cib.definitions.may_be_managed(it)) && !managed.is_empty() {
@@ -70,6 +70,33 @@ pub(super) fn changed_rules(situation: &Situation<'_>) -> Option<UnmanagedChange
         now.nodes.extend(managed.into_iter().filter(|it| is_set(it.as_str())).cloned());
     }
     (now != cib.status.by_rules).then_some(UnmanagedChange::Rules(now)).or_else(|| changed_parameters(situation))
+}
+
+/// Returns [`UnmanagedByRules::unprobed`].
+fn prevented_probes(situation: &Situation<'_>) -> BTreeSet<(NodeId, ResourceId)> {
+    let cib = situation.cib;
+    let mut limits =
+        cib.definitions.written.constraints.locations.iter().filter(|it| it.discovery != Discovery::Always);
+    if !limits.any(|it| it.lifetime.is_some() || matches!(it.preference, LocationPreference::Rules(_))) {
+        return BTreeSet::new();
+    }
+    let all = Vec::from_iter(cib.definitions.resources.keys());
+    let removed = Vec::from_iter(all.iter().copied().filter(|it| cib.is_stopping(it)));
+    let awaited = cib.status.nodes.online().flat_map(|(node, status)| {
+        let names = if status.leaving || cib.cluster().is_stopping_guest(node) { &all } else { &removed };
+        names.iter().filter(|it| cib.definitions.is_probed(it, node)).map(|&name| (node.clone(), name.clone()))
+    });
+    let mut awaited = BTreeSet::from_iter(awaited);
+    if !awaited.is_empty() {
+        let input = situation.for_scheduler();
+        let facts = scheduler::facts::read(&input);
+        let is_probed = scheduler::probe_test(&facts);
+        awaited.retain(|(node, name)| {
+            let both = facts.resource_named(name.as_str()).zip(facts.node_named(node.as_str()));
+            both.is_some_and(|(at, place)| !is_probed(at, place))
+        });
+    }
+    awaited
 }
 
 fn changed_parameters(situation: &Situation<'_>) -> Option<UnmanagedChange> {
@@ -110,10 +137,11 @@ pub(super) fn describe(change: &UnmanagedChange) -> String {
         UnmanagedChange::Rules(it) if it.is_empty() => {
             "no rule sets maintenance mode or makes a resource unmanaged".to_owned()
         }
-        UnmanagedChange::Rules(UnmanagedByRules { resources, nodes }) => format!(
-            "rules make {} unmanaged, and put {} in maintenance mode",
+        UnmanagedChange::Rules(UnmanagedByRules { resources, nodes, unprobed }) => format!(
+            "rules make {} unmanaged, put {} in maintenance mode, and prevent {}",
             api::format_count(resources.len(), "resource"),
-            api::format_count(nodes.len(), "node")
+            api::format_count(nodes.len(), "node"),
+            api::format_count(unprobed.len(), "awaited probe")
         ),
         UnmanagedChange::Parameters(all) => {
             format!("rules affect the probes of {}", api::format_count(all.len(), "unmanaged resource"))

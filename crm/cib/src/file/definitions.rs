@@ -190,7 +190,7 @@ impl Definitions {
 
     /// Returns `true` if `node` is probed for a resource. Vote-only nodes are not probed, nor are clones with
     /// `clone-max = 0`, nor guests for the resources of guests, nor nodes where a constraint certainly disables
-    /// resource discovery. In doubt (rules, tags, templates) a node is probed, because it may run the resource.
+    /// resource discovery. In doubt (rules, lifetimes) a node is probed, because it may run the resource.
     #[must_use]
     pub fn is_probed(&self, resource: &ResourceId, node: &NodeId) -> bool {
         self.probe_test(resource)(node)
@@ -202,23 +202,24 @@ impl Definitions {
         let clone = self.chain_to_clone(resource);
         let most = self.possible_values(&clone, |meta| meta.clone_max);
         let has_instances = clone.is_empty() || most.into_iter().any(|most| most.is_none_or(|most| most > 0));
-        let mut locations = self.discovery_limits(&around);
-        locations.retain(|it| certainly_applies(&it.subject, &around));
+        let limits = self.discovery_limits(&around).into_iter();
+        let limits = Vec::from_iter(limits.flat_map(|it| self.named_parts(it, &around).map(move |part| (it, part))));
         move |node| {
             let names = |location: &Location| match &location.preference {
-                LocationPreference::Node(score) => Some(score.node == node.as_str()),
-                LocationPreference::Rules(_) => None,
+                LocationPreference::Node(score) if location.lifetime.is_none() => Some(score.node == node.as_str()),
+                _ => None,
             };
-            let exclusive = || locations.iter().filter(|it| it.discovery == Discovery::Exclusive);
-            let opened = || exclusive().filter(|it| names(it) != Some(false));
-            let mut closed = locations.iter().filter(|it| it.discovery == Discovery::Never && names(it) == Some(true));
+            let exclusive = || limits.iter().filter(|(it, _)| it.discovery == Discovery::Exclusive);
+            let opened = || exclusive().filter(|(it, _)| names(it) != Some(false));
+            let mut closed =
+                limits.iter().filter(|(it, _)| it.discovery == Discovery::Never && names(it) == Some(true));
             let is_exempt = |it: &config::Node| {
                 it.is_vote_only()
                     || it.guest_of.is_some() && self.guests().any(|(_, runs_guest)| runs_guest == resource)
             };
             has_instances
-                // For one subject, `exclusive` wins over `never`.
-                && closed.all(|closed| opened().any(|it| it.subject == closed.subject))
+                // For one part, `exclusive` wins over `never`.
+                && closed.all(|(_, part)| opened().any(|(_, other)| other == part))
                 && (exclusive().next().is_none() || opened().next().is_some())
                 && !self.nodes.get(node).is_some_and(is_exempt)
         }
@@ -228,7 +229,9 @@ impl Definitions {
     pub fn may_skip_probe(&self, resource: &ResourceId, node: &NodeId) -> bool {
         let around = self.enclosing_chain(resource.base_name());
         let is_uncertain = |it: &&Location| {
-            matches!(it.preference, LocationPreference::Rules(_)) || !certainly_applies(&it.subject, &around)
+            matches!(it.preference, LocationPreference::Rules(_))
+                || it.lifetime.is_some()
+                || !certainly_applies(&it.subject, &around)
         };
         !self.is_probed(resource, node) || self.discovery_limits(&around).iter().any(is_uncertain)
     }
@@ -247,9 +250,31 @@ impl Definitions {
 
     /// Returns the constraints that limit resource discovery, and may apply to one of these resources.
     fn discovery_limits(&self, around: &[&Resource]) -> Vec<&Location> {
-        let keys = around.iter().map(|part| Some(part.id.clone())).chain([None]);
+        if self.discoveries.is_empty() {
+            return Vec::new();
+        }
+        let keys = around.iter().flat_map(|part| self.names_of(part)).cloned().map(Some).chain([None]);
         let candidates = keys.filter_map(|key| self.discoveries.get(&key)).flatten();
         candidates.map(|&at| &self.written.constraints.locations[at]).collect()
+    }
+
+    /// Returns the names by which a constraint can refer to a resource: its own, its template, and their tags.
+    fn names_of<'d>(&'d self, part: &'d Resource) -> impl Iterator<Item = &'d String> {
+        let own = || std::iter::once(&part.id).chain(&part.template);
+        let tags = self.written.tags.iter().filter(move |tag| own().any(|it| tag.members.contains(it)));
+        own().chain(tags.map(|tag| &tag.id))
+    }
+
+    /// Returns the indexes of the resources in an enclosing chain that a constraint refers to.
+    fn named_parts(&self, location: &Location, around: &[&Resource]) -> impl Iterator<Item = usize> {
+        (0..around.len()).filter(move |&at| {
+            let is_own = |name: &String| self.names_of(around[at]).any(|it| it == name);
+            match &location.subject {
+                LocationSubject::Resource(name) => is_own(name),
+                LocationSubject::Sets(sets) => sets.iter().flat_map(|set| &set.members).any(is_own),
+                pattern @ LocationSubject::Pattern { .. } => at == 0 && certainly_applies(pattern, around),
+            }
+        })
     }
 
     /// Returns the primitives that a name stands for: the resource itself, or the contents of a group or clone.

@@ -61,7 +61,7 @@ impl Cluster<'_> {
         let mut nodes = self.nodes.iter().filter(|(name, _)| !self.is_vote_only(name));
         let somewhere = nodes.any(|(name, node)| {
             let mut known = node.resources.instances(resource.as_str()).peekable();
-            let is_known = known.peek().is_some() || !self.definitions.is_probed(resource, name);
+            let is_known = known.peek().is_some() || !self.expects_probe(resource, name);
             let stopped = |history: &History| history.activity() == Activity::Inactive && history.pending.is_empty();
             node.state != NodeState::Offline && !(is_known && known.all(|(_, history)| stopped(history)))
         });

@@ -14,7 +14,9 @@ impl Cluster<'_> {
     pub fn is_banned(self, resource: &ResourceId, node: &NodeId) -> bool {
         let around = self.definitions.enclosing_chain(resource.base_name());
         let closed = |location: &Location| match &location.preference {
-            LocationPreference::Node(it) => it.node == node.as_str() && it.score.is_never(),
+            LocationPreference::Node(it) => {
+                it.node == node.as_str() && it.score.is_never() && location.lifetime.is_none()
+            }
             LocationPreference::Rules(_) => false,
         };
         let locations = &self.config.written.constraints.locations;

@@ -54,7 +54,7 @@ impl Cib {
     }
 
     fn needs_last_probe(&self, node: &NodeId, id: &ResourceId) -> bool {
-        self.cluster().is_unmanaged(node, id) && self.definitions.is_probed(id, node) && !self.runs_completely(id)
+        self.cluster().is_unmanaged(node, id) && self.cluster().expects_probe(id, node) && !self.runs_completely(id)
     }
 
     fn missing_last_probes(&self, node: &NodeId) -> impl Iterator<Item = &ResourceId> {

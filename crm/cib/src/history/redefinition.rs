@@ -37,7 +37,7 @@ impl Cib {
 
     /// Returns `true` while a probe that must precede the change of a primitive has no result.
     pub fn awaits_probes_before_change(&self, name: &ResourceId) -> bool {
-        self.unverified_nodes(name).iter().any(|node| self.accepts_probes(node) && self.lacks_probe_result(name, node))
+        self.nodes_to_probe(name).iter().any(|node| self.accepts_probes(node) && self.lacks_probe_result(name, node))
     }
 
     /// Has a primitive probed, except where it is known to run as the cluster file defines it.
@@ -58,10 +58,10 @@ impl Cib {
     /// Records what is unknown about the services that `next` changes. Must precede the change.
     pub(crate) fn mark_redefined(&mut self, next: &Arc<Config>) {
         for name in &self.unverified_changes(next) {
-            self.status.parameter_digests.remove(name);
-            for node in &self.unverified_nodes(name) {
+            for node in &self.nodes_to_probe(name) {
                 self.redefine(name, node, self.may_hide_copy(name, node));
             }
+            self.status.parameter_digests.remove(name);
         }
     }
 
@@ -194,6 +194,14 @@ impl Cib {
         let is_complete =
             LazyCell::new(|| self.definitions.instance_limit(name).is_some() && self.runs_completely(name));
         open.filter(|it| !*is_complete && self.definitions.is_probed(name, it)).cloned().collect()
+    }
+
+    /// Like [`Cib::unverified_nodes`], without those on which a rule prevents the probe of a stopped service.
+    fn nodes_to_probe(&self, name: &ResourceId) -> BTreeSet<NodeId> {
+        let (mut nodes, digests) = (self.unverified_nodes(name), self.status.parameter_digests.get(name));
+        let may_run = |node: &NodeId| self.status.nodes.instances(name, node).any(|(_, it)| it.may_run());
+        nodes.retain(|node| digests.and_then(|it| it.get(node)) != Some(&None) || may_run(node));
+        nodes
     }
 
     fn accepts_probes(&self, node: &NodeId) -> bool {

@@ -34,12 +34,15 @@ pub struct UnmanagedByRules {
     pub resources: BTreeSet<ResourceId>,
     /// Nodes in maintenance mode.
     pub nodes: BTreeSet<NodeId>,
+    /// Probes that rules prevent. Has only those for which a leaving node or a removed resource would wait.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unprobed: BTreeSet<(NodeId, ResourceId)>,
 }
 
 impl UnmanagedByRules {
     /// Returns `true` if no such rule holds.
     pub fn is_empty(&self) -> bool {
-        self.resources.is_empty() && self.nodes.is_empty()
+        self.resources.is_empty() && self.nodes.is_empty() && self.unprobed.is_empty()
     }
 }
 
@@ -84,6 +87,12 @@ impl Cluster<'_> {
         !self.definitions.possibly_unmanaged().is_empty()
             || !self.by_rules.resources.is_empty()
             || self.manages_nothing(node)
+    }
+
+    /// Like [`Definitions::is_probed`](crate::Definitions::is_probed), with the results of rules that the DC has reported.
+    pub(crate) fn expects_probe(self, id: &ResourceId, node: &NodeId) -> bool {
+        let is_prevented = |name| self.by_rules.unprobed.contains(&(node.clone(), name));
+        self.definitions.is_probed(id, node) && !ResourceId::new(id.base_name()).is_ok_and(is_prevented)
     }
 
     /// Like [`Cluster::is_in_maintenance`], but also if a rule sets the mode.

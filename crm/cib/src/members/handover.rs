@@ -72,11 +72,12 @@ impl Cluster<'_> {
         managed.all(|resource| {
             // Each instance of a unique clone has its own history.
             let mut known = node.resources.instances(resource.as_str()).peekable();
-            let asked = known.peek().is_some() || !self.definitions.is_probed(resource, name);
+            let asked = known.peek().is_some() || !self.expects_probe(resource, name);
             let stopped = |(id, history): (&ResourceId, &History)| match history.activity() {
                 Activity::Inactive if !history.has_just_sent() => true,
                 Activity::Inactive | Activity::Active => self.held_by(name, id, unmanaged).is_some(),
-                Activity::Doubtful | Activity::Unknown => false,
+                Activity::Unknown => !history.ran_when_last_known() && !self.expects_probe(resource, name),
+                Activity::Doubtful => false,
             };
             asked && known.all(stopped)
         })

@@ -290,11 +290,15 @@ fn a_rule_hides_no_copy_if_its_result_changes_while_no_daemon_runs() {
 fn the_end_of_probes_on_a_node_hides_no_copy() {
     let location = |rest| &*format!("[[location]]\nresource = 'web'\n{rest}").leak();
     let rule = location("rule = 'release eq new'\nscore = 'never'\ndiscovery = 'never'");
+    let tag = "[tags]\nall = ['web']\n[[location]]\nresource = 'all'\nscore = 'never'\ndiscovery = 'never'\n";
+    let tagged_rule = &*format!("{tag}rule = 'release eq new'").leak();
     for (before, after) in [
         ("", location("node = 'gamma'\nscore = 'never'\ndiscovery = 'never'")),
         ("", location("node = 'alpha'\nscore = 1\ndiscovery = 'exclusive'")),
         ("", rule),
         (rule, rule),
+        ("", &*format!("{tag}node = 'gamma'").leak()),
+        (tagged_rule, tagged_rule),
     ] {
         let mut it = Scenario::with("web", before, true, &[MoveByHand("gamma")]);
         it.cluster.set_attribute("gamma", "release", Some("new"));
@@ -307,6 +311,16 @@ fn the_end_of_probes_on_a_node_hides_no_copy() {
         }
         assert_eq!(it.copies(), ["web--web0 on alpha"], "{after}\n{}", it.cluster.last_events(40));
     }
+}
+
+#[test]
+fn a_lifetime_that_ends_the_probes_hides_no_copy() {
+    let ban = "[[location]]\nresource = 'web'\nnode = 'gamma'\nscore = 'never'\ndiscovery = 'never'";
+    let from = |year| &*format!("{ban}\nlifetime = 'date gt {year}-01-01'").leak();
+    let mut it = Scenario::with("web", from(2999), true, &[MoveByHand("gamma")]);
+    it.rest = from(1970);
+    it.take(Manage);
+    assert_eq!(it.copies(), ["web--web0 on gamma"]);
 }
 
 #[test]

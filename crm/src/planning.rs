@@ -356,6 +356,9 @@ pub fn exclusion_reason(situation: &Situation<'_>, resource: &ResourceId, node: 
     if let Some(point) = forbidden.next() {
         return Some(point.words.clone());
     }
+    if explained.parts.iter().any(|part| part.wanted.as_deref() == Some(node.as_str())) {
+        return None;
+    }
     explained.parts.into_iter().flat_map(|part| part.nodes).find_map(|view| {
         let forbids = view.spoke.into_iter().find(|point| point.score.is_never());
         view.unusable.map(|block| block.line()).or(forbids.map(|point| point.words))

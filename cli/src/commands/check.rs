@@ -41,7 +41,7 @@ struct CheckedCluster {
     title: &'static str,
     /// Resources that should run now but do not. Empty for a cluster file, where the findings include them.
     missing: Vec<Finding>,
-    /// `true` if the DC holds resources back. The scheduler does not know this, so its simulation would be wrong.
+    /// `true` if the DC holds resources back, or would after a loss. The simulation does not know this.
     waits: bool,
     /// Vote-only nodes that are online. The scheduler does not know their state.
     voters: BTreeSet<NodeId>,
@@ -55,7 +55,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
     };
     let mut found = findings(&Situation::just_started(config.written.clone(), rest.now_ms));
     // `missing` already lists the resources that do not run now, with the present reason.
-    found.retain(|finding| finding.absent.is_none() || !missing.iter().any(|it| it.absent == finding.absent));
+    found.retain(|finding| finding.absent.is_none() || args.file.is_some());
     let words = |found: Vec<Finding>| -> Vec<String> { found.into_iter().map(|finding| finding.words).collect() };
     let (missing, mut found) = (words(missing), words(found));
     found.extend(import::find_stack_clients(&config.written).into_iter().map(|(_, reason)| reason));
@@ -88,7 +88,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
             text.push_str(&format_loss(loss, context));
         }
         if waits {
-            text.push_str("\nno losses are simulated while a resource must wait; correct this, then check again\n");
+            text.push_str("\nno losses are simulated until this is corrected\n");
         } else {
             text.push_str(&format_verdict(missing.len() + found.len(), &lost));
         }
@@ -145,7 +145,8 @@ fn running_cluster(context: &Context<'_>) -> Result<CheckedCluster, Failure> {
     let rest = simulate_until_idle(&assume_promotion(&situation, context))
         .ok_or_else(|| never_idle_failure("the running cluster"))?;
     let (title, missing) = ("Present nodes, when the cluster is idle", missing_resources(&rest));
-    Ok(CheckedCluster { config, rest, voters, title, missing, waits: false })
+    let waits = facts::read(&rest).resources.iter().any(|it| !it.managed && !it.failed_on.is_empty());
+    Ok(CheckedCluster { config, rest, voters, title, missing, waits })
 }
 
 /// Returns a finding for each resource that the DC holds back.

@@ -268,7 +268,7 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
         RunningCommand::Rebalance(args) => return rebalance::run(&args, &mut client, context),
         RunningCommand::Restart { names, how } => {
             let all = names.resolve(&client.request_config()?);
-            let (done, expected) = describe_result(&all, "being restarted", ExpectedResult::Restarted);
+            let (done, expected) = describe_result(&all, "marked for a restart", ExpectedResult::Restarted);
             (ControlRequest::Restart { resource: ResourceList::Several(all) }, done, how, expected)
         }
         RunningCommand::Enable(args) => {

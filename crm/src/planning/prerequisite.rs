@@ -51,6 +51,14 @@ pub(super) fn failed_prerequisites<'f>(facts: &'f Facts<'_>) -> Vec<FailedPrereq
                 facts.primitives(facts.top_level(part)).into_iter().filter(|&it| name(it) == name(part));
             // A member of a cloned group needs only the instance on its own node.
             let has_substitute = instances.any(can_serve) || facts.clone_of(first).is_some();
+            let tops = [first, then].map(|it| facts.top_level(it));
+            let mut colocations = constraints.colocations.iter().filter(|it| it.score.is_mandatory());
+            let needs_local_copy = tops[0] == tops[1]
+                || tops.iter().all(|&it| facts[it].is_clone()) && facts[tops[1]].meta.interleave
+                || colocations.any(|it| [it.primary, it.dependent].map(|it| facts.top_level(it)) == tops);
+            if has_substitute && !needs_local_copy {
+                continue;
+            }
             found.extend(facts[part].failed_on.iter().map(|&node| FailedPrerequisite {
                 first: name(part),
                 node: &facts[node].name,

@@ -228,6 +228,7 @@ pub(super) fn summarize_resource(
                 .or(unstoppable)
                 .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
+                .or_else(|| Some(format!("must wait: {}", schedule?.wait_reasons.get(name)?)))
                 .or_else(|| status_remark(cib, now, &places))
                 .or_else(|| Some(job_note(schedule?.after_jobs.get(name)?, &promoted))),
         },

@@ -26,7 +26,7 @@ async function main() {
   await page.getByRole("button", { name: "Restart db…" }).click();
   await page.getByText("db is interrupted").waitFor();
   await page.getByRole("button", { name: "Restart db", exact: true }).click();
-  await page.getByText("db is being restarted").waitFor();
+  await page.getByText("db is marked for a restart").waitFor();
   await page.getByRole("button", { name: "Close" }).click();
 
   await page.getByRole("link", { name: "Cluster file" }).click();

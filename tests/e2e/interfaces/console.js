@@ -46,7 +46,7 @@ async function main() {
     await page.getByRole("button", { name: "Restart site…" }).press("Enter");
     await dialog.getByText("site is interrupted").waitFor();
     for (const key of keys) await page.keyboard.press(key);
-    await (count ? dialog.getByText("site is being restarted").waitFor() : dialog.waitFor({ state: "hidden" }));
+    await (count ? dialog.getByText("site is marked for a restart").waitFor() : dialog.waitFor({ state: "hidden" }));
     assert.equal(await restarts(), count);
   }
   await press("Close");

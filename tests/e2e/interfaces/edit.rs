@@ -130,7 +130,7 @@ pub fn several_resources() -> Result<(), String> {
                 ("paceline resource disable shop wrong --yes", 1, &["no resource wrong"]),
                 ("paceline resource restart shop wrong --yes", 1, &["no resource wrong"]),
                 (unchanged, 0, &["2"]),
-                ("paceline resource restart web db --wait", 0, &["db, web are being restarted"]),
+                ("paceline resource restart web db --wait", 0, &["db, web are marked for a restart"]),
                 (unchanged, 0, &["0"]),
                 (
                     "paceline resource disable shop --wait && ! ls box/*/run | grep -E '(web|db).pid'",

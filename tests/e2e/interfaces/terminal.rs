@@ -83,7 +83,7 @@ pub fn monitor() -> Result<(), String> {
             return Err("the preview changed something".to_owned());
         }
         terminal.press(&["y"])?;
-        terminal.wait_for(&["site is being restarted"])?;
+        terminal.wait_for(&["site is marked for a restart"])?;
         cluster.wait_for_event("alpha", mark, &["stop site on alpha: ok"])?;
 
         // The daemon returns without the events that the monitor knows.

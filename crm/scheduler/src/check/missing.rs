@@ -47,5 +47,6 @@ pub fn missing_resources(rest: &Situation) -> Vec<Finding> {
 /// Returns `true` if the resource runs without a failure on an online node.
 fn runs_online(facts: &Facts<'_>, resource: ResourceIx) -> bool {
     let here = &facts[resource];
-    here.role.is_running() && !here.failed && here.on.iter().any(|&node| facts[node].online)
+    let has_failed = |node| if here.failed_on.is_empty() { here.failed } else { here.failed_on.contains(node) };
+    here.role.is_running() && here.on.iter().any(|node| facts[*node].online && !has_failed(node))
 }

@@ -174,7 +174,7 @@ fn placement_obstacle(moved: &Situation<'_>, schedule: &Schedule, name: &Resourc
         })
         .or_else(|| exclusion_reason(moved, name, node))
         .or_else(|| Some(schedule.reasons.get(name)?.join("; ")))
-        .unwrap_or_else(|| "a mandatory score keeps it on another node".to_owned())
+        .unwrap_or_else(|| "a failure, an earlier move or a mandatory score keeps it on another node".to_owned())
 }
 
 /// Returns the reason why a primitive that is assigned to its target node does not get there without an operator.

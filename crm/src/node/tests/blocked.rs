@@ -102,3 +102,15 @@ fn a_group_moves_without_its_disabled_member() {
     assert_eq!(cluster.place("disk").as_deref(), Some("beta"));
     expect_refusal(cluster, move_to("disk", "gamma"), "paceline resource clear all");
 }
+
+#[test]
+fn a_healthy_copy_serves_the_dependents_on_all_nodes() {
+    let cluster =
+        &mut started("managed = false\n[resources.wiki]\nagent = 'ocf:test:wiki'\nafter = 'web'\nprefer.gamma = 9");
+    cluster.failing.insert("check web on gamma".to_owned());
+    for place in [None, Some("gamma")] {
+        cluster.running.extend(place.map(|_| (super::cluster::node("alpha"), "web".to_owned())));
+        change(cluster, ControlRequest::Cleanup { resource: None, node: None });
+        assert_eq!(cluster.place("wiki").as_deref(), place);
+    }
+}

@@ -409,9 +409,9 @@ impl Cluster {
         }
         let ahead = self.clocks_ahead.get(name).copied().unwrap_or_default();
         let effects = machine.step(Moment { wall_ms: self.now.wall_ms + ahead, ..self.now }, input);
-        for effect in effects {
-            self.carry_out(name, effect);
-        }
+        // Other effects can cause further steps, whose messages must not overtake these.
+        let (messages, others): (Vec<_>, _) = effects.into_iter().partition(|it| matches!(it, Effect::Multicast(_)));
+        messages.into_iter().chain(others).for_each(|effect| self.carry_out(name, effect));
         while !self.plans_late && self.think() {}
     }
 

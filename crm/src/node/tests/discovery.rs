@@ -62,8 +62,7 @@ fn nothing_waits_for_a_probe_that_a_rule_prevents() {
     let unmanaged = [web("managed = false"), web("managed = false\nparams.file = 1")];
     let probed_before = "[resources.web]\nagent = 'ocf:test:web'\n".to_owned();
     for files in [&[web("")][..], &unmanaged, &[web(""), String::new()], &[probed_before, web("")]] {
-        let mut cluster = Cluster::new(THREE, &file(THREE, ""));
-        cluster.join(&[THREE]);
+        let mut cluster = Cluster::started(THREE, "");
         for text in files {
             cluster.pass(Duration::from_secs(30));
             cluster.request("beta", apply(&file(THREE, text)));

@@ -516,6 +516,7 @@ impl Cib {
         self.cluster().may_change_roles(config)?;
         self.may_change_guests(config)?;
         self.check_lower_limits(config)?;
+        self.check_new_forms(config)?;
         self.cluster().check_migrations(config, || self.renamed_by(config))?;
         self.votes().roll_for(config).map(drop)
     }

@@ -2,9 +2,12 @@
 //! until they have stopped, so that they stop as that file says.
 
 use crate::{Activity, Cib, Cluster, Definitions, Durable, History, NodeState, ViewContext};
+use api::RefusedChange;
+use api::control::Refusal;
 use config::written::Resource;
 use config::{Config, NodeId, Renames, ResourceId, TargetRole};
 use serde::{Deserialize, Serialize};
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -115,6 +118,28 @@ impl Cib {
             self.status.nodes.delete_history(&node, &id, self.status.calls);
         }
         (before, renames)
+    }
+
+    /// Refuses a file in which the instances of an unmanaged resource get other names. The old ones must stop first,
+    /// and no later file could make them managed.
+    pub(crate) fn check_new_forms(&self, next: &Config) -> Result<(), RefusedChange> {
+        let (replaced, changed) =
+            (LazyCell::new(|| self.definitions.removed_in(next)), LazyCell::new(|| self.config.removed_in(next)));
+        for name in self.definitions.possibly_unmanaged().iter().filter(|it| next.resources.contains_key(*it)) {
+            let is_new = !self.config.resources.contains_key(name);
+            if replaced.contains(name)
+                && (is_new || changed.contains(name))
+                && self.config.nodes.keys().all(|node| self.cluster().is_unmanaged(node, name))
+            {
+                let what = format!("{name} is unmanaged, but its instances must stop for this change of its clone");
+                let hint = match is_new {
+                    true => format!("add it as it was, or stop it by hand and run: paceline resource cleanup {name}"),
+                    false => "first manage it, in a change of its own".to_owned(),
+                };
+                return Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)));
+            }
+        }
+        Ok(())
     }
 
     /// Returns the resources whose old definitions must be kept if `next` replaces the cluster file.

@@ -89,7 +89,7 @@ impl Cluster<'_> {
             || self.manages_nothing(node)
     }
 
-    /// Like [`Definitions::is_probed`](crate::Definitions::is_probed), with the results of rules that the DC has reported.
+    /// Like [`Definitions::is_probed`](crate::Definitions::is_probed), with the reported results of rules.
     pub(crate) fn expects_probe(self, id: &ResourceId, node: &NodeId) -> bool {
         let is_prevented = |name| self.by_rules.unprobed.contains(&(node.clone(), name));
         self.definitions.is_probed(id, node) && !ResourceId::new(id.base_name()).is_ok_and(is_prevented)

@@ -316,11 +316,22 @@ fn the_end_of_probes_on_a_node_hides_no_copy() {
 #[test]
 fn a_lifetime_that_ends_the_probes_hides_no_copy() {
     let ban = "[[location]]\nresource = 'web'\nnode = 'gamma'\nscore = 'never'\ndiscovery = 'never'";
-    let from = |year| &*format!("{ban}\nlifetime = 'date gt {year}-01-01'").leak();
+    let from = |year| &*format!("monitor = '1s'\n{ban}\nlifetime = 'date gt {year}-01-01'").leak();
     let mut it = Scenario::with("web", from(2999), true, &[MoveByHand("gamma")]);
-    it.rest = from(1970);
+    it.rest = from(1960);
     it.take(Manage);
+    assert!(it.cluster.summary("beta").resources[0].wait_reason.is_some(), "{}", it.cluster.last_events(60));
     assert_eq!(it.copies(), ["web--web0 on gamma"]);
+}
+
+#[test]
+fn an_unmanaged_clone_is_not_dissolved() {
+    let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'", false, &[]);
+    let single = file(THREE, &format!("{}[resources.many]\nagent = 'ocf:test:web'\n", far()));
+    for _ in ["at once", "after its deletion"] {
+        assert!(refusal(it.cluster.ask("beta", apply(&single))).contains("unmanaged"));
+        it.request("beta", apply(&file(THREE, &far())));
+    }
 }
 
 #[test]

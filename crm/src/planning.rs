@@ -93,7 +93,7 @@ impl Situation<'_> {
     }
 
     fn with_settings(&self, settings: &Settings) -> input::Situation {
-        let input = input::Situation {
+        let mut input = input::Situation {
             now_ms: i64::try_from(self.wall_ms).unwrap_or(i64::MAX),
             quorate: self.quorum.keeps_services(),
             never_quorate: false,
@@ -103,6 +103,7 @@ impl Situation<'_> {
             tickets: site_tickets(self.cib),
             roll_outs: roll_out_progress(self.cib),
         };
+        prerequisite::avoid_failed_copies(&mut input, self.cib);
         if self.looks_ahead { with_promotion_offered(&input).0 } else { input }
     }
 }
@@ -290,7 +291,12 @@ fn blocked_starts(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
         }
     }
     let describe = |(nodes, reason): (Vec<&str>, _)| format!("does not start on {}: {reason}", nodes.join(", "));
-    waiting.into_iter().map(|(name, it)| (name, describe(it))).collect()
+    // A set with `require-all = false` gives no single resource as the reason.
+    let others =
+        answer.summary.iter().filter(|it| it.blocked && it.kind == answer::ChangeKind::Start && answer.is_idle());
+    let others = others.filter_map(|it| configured_name(it.resource.as_deref()?));
+    let others = others.map(|name| (name, "does not start: it waits for other resources or nodes".to_owned()));
+    others.chain(waiting.into_iter().map(|(name, it)| (name, describe(it)))).collect()
 }
 
 /// Returns the primitives that wait because a probe has failed on a node in maintenance mode, with the reason.

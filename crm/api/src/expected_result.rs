@@ -198,6 +198,9 @@ impl ExpectedResult {
             _ if self.requires(now) && !now.managed && now.instances.iter().any(|it| it.outdated) => {
                 Some("is unmanaged, and still runs with its old definition".to_owned())
             }
+            _ if self.requires(now) && now.wait_reason.is_some() && !now.disabled && now.missing() == 0 => {
+                Some("is blocked".to_owned())
+            }
             _ => (self.requires(now) && now.disabled && now.managed).then(|| format!("still runs on {names}")),
         }
     }

@@ -322,6 +322,9 @@ pub const UNSTABLE_CONSTRAINT: &str = "paceline unstable node";
 /// Name of the location constraint and of the set of options that keep the resources of a running job on their node.
 pub const JOB_CONSTRAINT: &str = "paceline job";
 
+/// Name of the location constraint that keeps a resource away from a failed, unmanaged copy of one that it needs.
+pub const PREREQUISITE_CONSTRAINT: &str = "paceline failed prerequisite";
+
 /// Describes a constraint: by its section and line in the cluster file, or else by its name.
 pub(crate) fn describe_constraint(what: &str, name: &str) -> String {
     match Origin::parse(name) {
@@ -329,6 +332,7 @@ pub(crate) fn describe_constraint(what: &str, name: &str) -> String {
         None if [MOVE_CONSTRAINT, BAN_CONSTRAINT, REBALANCE_CONSTRAINT].contains(&name) => format!("`{name}`"),
         None if name == OUTDATED_CONSTRAINT => "its outdated copy of the disk".to_owned(),
         None if name == UNARMED_CONSTRAINT => "a watchdog that is not armed".to_owned(),
+        None if name == PREREQUISITE_CONSTRAINT => "the failure of a resource that it needs".to_owned(),
         None if name == JOB_CONSTRAINT => "a running job".to_owned(),
         None if name == ROLL_OUT_CONSTRAINT => "a roll-out".to_owned(),
         None if name == UNSTABLE_CONSTRAINT => "the repeated loss of the node".to_owned(),

@@ -2,11 +2,15 @@
 //! be active and gets no actions. But a database must not start on a file system whose probe has failed.
 
 use crate::schedule::{ActionKind, performed};
-use config::{OperationName, OrderKind};
+use cib::{Activity, Cib};
+use config::{Location, NodeId, OperationName, OrderKind, Score};
+use scheduler::constraint::Constraints;
 use scheduler::facts::Facts;
 use scheduler::graph::Task;
 use scheduler::index::ResourceIx;
+use scheduler::reason::PREREQUISITE_CONSTRAINT;
 use scheduler::role::Role;
+use scheduler::situation::Situation;
 use scheduler::word::without_instance_number;
 
 /// Mandatory order after a failed, unmanaged primitive.
@@ -29,12 +33,23 @@ pub(super) fn failed_prerequisites<'f>(facts: &'f Facts<'_>) -> Vec<FailedPrereq
     }
     let constraints = scheduler::constraint::resolve(facts);
     let orders = constraints.orders.iter().filter(|it| it.mandatory || it.kind == OrderKind::Mandatory);
-    let orders = orders.map(|it| (it.first, it.first_task, it.then, it.then_task));
+    let orders = orders.map(|it| (it.first, it.first_task, it.then, it.then_task, it.enough.unwrap_or(1)));
     let groups = facts.resources.iter().filter(|it| it.is_group() && it.meta.ordered);
-    let members = groups.flat_map(|it| it.children.windows(2)).map(|it| (it[0], Task::Start, it[1], Task::Start));
-    let name = |it: ResourceIx| without_instance_number(&facts[it].id);
+    let members = groups.flat_map(|it| it.children.windows(2)).map(|it| (it[0], Task::Start, it[1], Task::Start, 1));
+    let sets = constraints.gatherings.iter().filter(|set| {
+        let works = |first: &&ResourceIx| {
+            facts
+                .primitives(**first)
+                .into_iter()
+                .all(|it| healthy_copies(facts, it, set.first_task == Task::Promote) > 0)
+        };
+        set.kind == OrderKind::Mandatory && set.firsts.iter().filter(works).count() < set.enough as usize
+    });
+    let sets = sets.flat_map(|set| set.firsts.iter().map(move |&first| (set, first)));
+    let sets = sets
+        .flat_map(|(set, first)| set.thens.iter().map(move |&then| (first, set.first_task, then, set.then_task, 1)));
     let mut found = Vec::new();
-    for (first, first_task, then, then_task) in orders.chain(members) {
+    for (first, first_task, then, then_task, enough) in orders.chain(members).chain(sets) {
         let operation = match (first_task, then_task) {
             (Task::Start | Task::Promote, Task::Start) => OperationName::Start,
             (Task::Start | Task::Promote, Task::Promote) => OperationName::Promote,
@@ -42,33 +57,68 @@ pub(super) fn failed_prerequisites<'f>(facts: &'f Facts<'_>) -> Vec<FailedPrereq
         };
         for &part in failed.iter().filter(|&&it| facts.ancestors(it).any(|it| it == first)) {
             // Next to a failed primary, no replica is promoted.
-            let blocks_promotion = first_task == Task::Promote && facts[part].role == Role::Promoted;
-            let can_serve = |it: ResourceIx| {
-                let mut healthy = facts[it].roles_on.iter().filter(|(node, _)| !facts[it].failed_on.contains(node));
-                healthy.any(|(_, role)| !blocks_promotion || *role == Role::Promoted)
-            };
-            let mut instances =
-                facts.primitives(facts.top_level(part)).into_iter().filter(|&it| name(it) == name(part));
+            let needs_primary = first_task == Task::Promote && facts[part].role == Role::Promoted;
             // A member of a cloned group needs only the instance on its own node.
-            let has_substitute = instances.any(can_serve) || facts.clone_of(first).is_some();
-            let tops = [first, then].map(|it| facts.top_level(it));
-            let mut colocations = constraints.colocations.iter().filter(|it| it.score.is_mandatory());
-            let needs_local_copy = tops[0] == tops[1]
-                || tops.iter().all(|&it| facts[it].is_clone()) && facts[tops[1]].meta.interleave
-                || colocations.any(|it| [it.primary, it.dependent].map(|it| facts.top_level(it)) == tops);
-            if has_substitute && !needs_local_copy {
-                continue;
+            let has_substitute =
+                healthy_copies(facts, part, needs_primary) >= enough as usize || facts.clone_of(first).is_some();
+            if !has_substitute || needs_local_copy(facts, &constraints, first, then) {
+                found.extend(facts[part].failed_on.iter().map(|&node| FailedPrerequisite {
+                    first: name(facts, part),
+                    node: &facts[node].name,
+                    has_substitute,
+                    then: facts.primitives(then).into_iter().map(|it| name(facts, it)).collect(),
+                    operation,
+                }));
             }
-            found.extend(facts[part].failed_on.iter().map(|&node| FailedPrerequisite {
-                first: name(part),
-                node: &facts[node].name,
-                has_substitute,
-                then: facts.primitives(then).into_iter().map(name).collect(),
-                operation,
-            }));
         }
     }
     found
+}
+
+fn name<'f>(facts: &'f Facts<'_>, resource: ResourceIx) -> &'f str {
+    without_instance_number(&facts[resource].id)
+}
+
+/// Counts the copies of a primitive that run without a failure, in all instances of its clone.
+fn healthy_copies(facts: &Facts<'_>, part: ResourceIx, needs_primary: bool) -> usize {
+    let all = facts.primitives(facts.top_level(part)).into_iter().filter(|&it| name(facts, it) == name(facts, part));
+    let healthy =
+        all.flat_map(|it| facts[it].roles_on.iter().filter(move |(node, _)| !facts[it].failed_on.contains(node)));
+    healthy.filter(|(_, role)| !needs_primary || *role == Role::Promoted).count()
+}
+
+fn needs_local_copy(facts: &Facts<'_>, constraints: &Constraints, first: ResourceIx, then: ResourceIx) -> bool {
+    let tops = [first, then].map(|it| facts.top_level(it));
+    let mut colocations = constraints.colocations.iter().filter(|it| it.score.is_mandatory());
+    tops[0] == tops[1]
+        || tops.iter().all(|&it| facts[it].is_clone()) && facts[tops[1]].meta.interleave
+        || colocations.any(|it| [it.primary, it.dependent].map(|it| facts.top_level(it)) == tops)
+}
+
+/// Bans dependents from the nodes on which they would wait, if other nodes have a healthy copy. Those that run there
+/// may stay.
+pub(super) fn avoid_failed_copies(input: &mut Situation, cib: &Cib) {
+    if cib.cluster().unmanaged_services(|it| it.activity() == Activity::Doubtful).is_empty() {
+        return;
+    }
+    let (facts, mut bans) = (scheduler::facts::read(input), Vec::new());
+    for failed in failed_prerequisites(&facts).iter().filter(|it| it.has_substitute) {
+        let Some(top) = failed.then.first().and_then(|it| facts.resource_named(it)).map(|it| facts.top_level(it))
+        else {
+            continue;
+        };
+        let (role, ban) = match failed.operation {
+            OperationName::Promote => (Role::Promoted, Some(Role::Promoted)),
+            _ => (Role::Started, None),
+        };
+        let mut copies = facts.primitives(top).into_iter().flat_map(|it| &facts[it].roles_on);
+        if !copies.any(|(node, has)| facts[*node].name == failed.node && *has >= role)
+            && let Ok(node) = NodeId::new(failed.node)
+        {
+            bans.push(Location::on_node(PREREQUISITE_CONSTRAINT, facts[top].id.clone(), ban, &node, Score::NEVER));
+        }
+    }
+    input.configuration_mut().constraints.locations.extend(bans);
 }
 
 /// Returns a reason to wait if the action must follow one of the `failed` resources.

@@ -32,7 +32,8 @@ pub fn missing_resources(rest: &Situation) -> Vec<Finding> {
     }));
     found.extend(names.iter().zip(first_obstacles(rest, &names)).map(|(name, block)| {
         let why = block.as_ref().map(|block| format!(": {}", block.short_line(&listed))).unwrap_or_default();
-        let words = format!("{name} should run and does not{why}");
+        let may_run = primitives().any(|it| base(&facts[it].id) == *name && !facts[it].failed_on.is_empty());
+        let words = format!("{name} {}{why}", if may_run { "has failed" } else { "should run and does not" });
         Finding { absent: Some((*name).to_owned()), behind: block.and_then(|block| block.behind), words }
     }));
     for failed in primitives().map(|it| &facts[it]).filter(|it| !names.contains(&base(&it.id))) {

@@ -235,7 +235,8 @@ fn check_restart(member: &Member, now: Moment, resource: &ResourceId) -> Result<
         .iter()
         .any(|name| !member.cib().status.nodes.active_nodes(name).is_empty());
     if !running {
-        let message = format!("{resource} was not restarted: it does not run");
+        let why = member.cib().describe_unverified(resource).unwrap_or_else(|| "it does not run".to_owned());
+        let message = format!("{resource} was not restarted: {why}");
         let hint = format!("see why: paceline explain {resource}");
         return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
     }

@@ -1,7 +1,7 @@
 //! Starts and moves that cannot happen without an operator are neither made nor announced.
 
 use super::THREE;
-use super::cluster::{Cluster, confirm_stopped, file, move_to, node_mode, refusal, target_role};
+use super::cluster::{Cluster, apply, confirm_stopped, file, move_to, node_mode, refusal, target_role};
 use api::control::ControlRequest;
 use config::{NodeMode, TargetRole};
 use std::time::Duration;
@@ -11,11 +11,7 @@ const GROUP: &str = "[groups.all]\nmembers = ['disk', 'web']";
 /// Starts `disk` on alpha, and `web` with these further options and tables.
 fn started(rest: &str) -> Cluster {
     let disk = "[resources.disk]\nagent = 'ocf:test:disk'\nmonitor = '1s'\nprefer.alpha = 9";
-    let mut cluster =
-        Cluster::new(THREE, &file(THREE, &format!("{disk}\n[resources.web]\nagent = 'ocf:test:web'\n{rest}\n")));
-    cluster.join(&[THREE]);
-    cluster.pass(Duration::from_secs(30));
-    cluster
+    Cluster::idle(THREE, &format!("{disk}\n[resources.web]\nagent = 'ocf:test:web'\n{rest}\n"))
 }
 
 fn change(cluster: &mut Cluster, request: ControlRequest) {
@@ -113,4 +109,53 @@ fn a_healthy_copy_serves_the_dependents_on_all_nodes() {
         change(cluster, ControlRequest::Cleanup { resource: None, node: None });
         assert_eq!(cluster.place("wiki").as_deref(), place);
     }
+}
+
+/// Starts `web` after a clone with these options, makes the clone unmanaged, and lets it fail on beta.
+fn after_failed_instance(options: &str) -> Cluster {
+    let mut cluster = started("");
+    let web =
+        "[resources.web]\nagent = 'ocf:test:web'\nwith = 'all'\nafter = 'all'\nprefer = { alpha = 9000, beta = 50 }";
+    let clone = "[resources.many]\nagent = 'ocf:test:many'\nmonitor = '1s'\n[clones.all]\nresource = 'many'";
+    for is_managed in [true, false] {
+        change(&mut cluster, apply(&file(THREE, &format!("{web}\n{clone}\n{options}\nmanaged = {is_managed}\n"))));
+    }
+    cluster.failing.insert("check many on beta".to_owned());
+    cluster.pass(Duration::from_secs(3));
+    cluster
+}
+
+#[test]
+fn a_dependent_moves_to_a_healthy_instance() {
+    let cluster = &mut after_failed_instance("");
+    change(cluster, node_mode("alpha", Some(NodeMode::Standby)));
+    assert_eq!(cluster.place("web").as_deref(), Some("gamma"));
+}
+
+#[test]
+fn a_failed_instance_does_not_count_for_clone_min() {
+    let cluster = &mut after_failed_instance("clone-min = 3");
+    let (before, text) =
+        (cluster.summary("beta"), cluster.disks["beta"].text.replace("with =", "params.x = 1\nwith ="));
+    change(cluster, apply(&text));
+    let expected = api::ExpectedResult::Changed { names: ["web".to_owned()].into(), stops_others: false };
+    let differences = expected.differences(&before, &cluster.summary("beta"));
+    assert!(differences.iter().any(|it| it.starts_with("web is blocked")), "{differences:?}");
+}
+
+#[test]
+fn a_failed_resource_does_not_count_for_a_set() {
+    let cluster = &mut started(
+        "managed = false\n[resources.wiki]\nagent = 'ocf:test:wiki'\n[[order]]\n\
+         sets = [{ members = ['disk', 'web'], sequential = false, require-all = false }, { members = ['wiki'] }]",
+    );
+    for (name, role) in [("wiki", TargetRole::Stopped), ("disk", TargetRole::Stopped), ("wiki", TargetRole::Started)] {
+        change(cluster, target_role(name, role));
+    }
+    assert!(!format!("{:?}", cluster.summary("beta").resources).contains("will run"));
+    cluster.failing.insert("check web on gamma".to_owned());
+    change(cluster, ControlRequest::Cleanup { resource: None, node: None });
+    assert_eq!(cluster.place("wiki"), None);
+    change(cluster, target_role("disk", TargetRole::Started));
+    assert!(cluster.place("wiki").is_some());
 }

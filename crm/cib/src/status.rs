@@ -298,7 +298,9 @@ impl History {
         changes.map(|record| record.wall_ms).max().or(self.kept_since_ms)
     }
 
-    pub(crate) fn last_record(&self) -> Option<&OperationRecord> {
+    /// Returns the latest result.
+    #[must_use]
+    pub fn last_record(&self) -> Option<&OperationRecord> {
         self.records.iter().max_by_key(|record| record.call)
     }
 

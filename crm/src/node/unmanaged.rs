@@ -80,11 +80,10 @@ fn prevented_probes(situation: &Situation<'_>) -> BTreeSet<(NodeId, ResourceId)>
     if !limits.any(|it| it.lifetime.is_some() || matches!(it.preference, LocationPreference::Rules(_))) {
         return BTreeSet::new();
     }
-    let all = Vec::from_iter(cib.definitions.resources.keys());
-    let removed = Vec::from_iter(all.iter().copied().filter(|it| cib.is_stopping(it)));
-    let awaited = cib.status.nodes.online().flat_map(|(node, status)| {
-        let names = if status.leaving || cib.cluster().is_stopping_guest(node) { &all } else { &removed };
-        names.iter().filter(|it| cib.definitions.is_probed(it, node)).map(|&name| (node.clone(), name.clone()))
+    let leaving = cib.status.nodes.online().filter(|(node, it)| it.leaving || cib.cluster().is_stopping_guest(node));
+    let awaited = leaving.flat_map(|(node, _)| {
+        let names = cib.definitions.resources.keys().filter(|it| cib.definitions.is_probed(it, node));
+        names.map(|name| (node.clone(), name.clone()))
     });
     let mut awaited = BTreeSet::from_iter(awaited);
     if !awaited.is_empty() {

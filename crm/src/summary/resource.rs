@@ -425,6 +425,8 @@ fn status_remark(cib: &Cib, now: &Facts<'_>, places: &[KnownInstance<'_>]) -> Op
                 "{node} was lost in maintenance mode, so it is not fenced; to recover its resources elsewhere: {}",
                 end_maintenance(cib, node)
             )),
+            // Its monitor continues, even in maintenance mode.
+            _ if place.activity == Activity::Doubtful && place.history.last_record()?.report.interval.is_some() => None,
             _ if now.options.maintenance_mode => {
                 Some("the cluster is in maintenance mode: monitoring is off".to_owned())
             }

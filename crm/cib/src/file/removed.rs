@@ -64,7 +64,7 @@ impl Cluster<'_> {
         let mut nodes = self.nodes.iter().filter(|(name, _)| !self.is_vote_only(name));
         let somewhere = nodes.any(|(name, node)| {
             let mut known = node.resources.instances(resource.as_str()).peekable();
-            let is_known = known.peek().is_some() || !self.expects_probe(resource, name);
+            let is_known = known.peek().is_some() || !self.definitions.is_probed(resource, name);
             let stopped = |history: &History| history.activity() == Activity::Inactive && history.pending.is_empty();
             node.state != NodeState::Offline && !(is_known && known.all(|(_, history)| stopped(history)))
         });
@@ -121,23 +121,25 @@ impl Cib {
     }
 
     /// Refuses a file in which the instances of an unmanaged resource get other names. The old ones must stop first,
-    /// and no later file could make them managed.
-    pub(crate) fn check_new_forms(&self, next: &Config) -> Result<(), RefusedChange> {
-        let (replaced, changed) =
-            (LazyCell::new(|| self.definitions.removed_in(next)), LazyCell::new(|| self.config.removed_in(next)));
-        for name in self.definitions.possibly_unmanaged().iter().filter(|it| next.resources.contains_key(*it)) {
-            let is_new = !self.config.resources.contains_key(name);
-            if replaced.contains(name)
-                && (is_new || changed.contains(name))
-                && self.config.nodes.keys().all(|node| self.cluster().is_unmanaged(node, name))
-            {
-                let what = format!("{name} is unmanaged, but its instances must stop for this change of its clone");
-                let hint = match is_new {
-                    true => format!("add it as it was, or stop it by hand and run: paceline resource cleanup {name}"),
-                    false => "first manage it, in a change of its own".to_owned(),
-                };
-                return Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)));
-            }
+    /// and until then their old definition says whether they are managed.
+    pub(crate) fn check_new_forms(&self, next: &Arc<Config>) -> Result<(), RefusedChange> {
+        let later = LazyCell::new(|| (Definitions::new(Arc::clone(next)), self.config.removed_in(next)));
+        for name in self.definitions.removed_in(next).iter().filter(|it| next.resources.contains_key(*it)) {
+            let (cluster, is_new) = (self.cluster(), !self.config.resources.contains_key(name));
+            let mut running = self.status.nodes.histories_of(name.as_str()).filter(|(.., it)| it.may_run());
+            let is_unmanaged = running.any(|(node, ..)| cluster.is_unmanaged(node, name))
+                || self.config.nodes.keys().all(|node| cluster.is_unmanaged(node, name));
+            let hint = if is_unmanaged && is_new {
+                format!("add it as it was, or stop it by hand and run: paceline resource cleanup {name}")
+            } else if is_unmanaged && later.1.contains(name) {
+                "first manage it, or end maintenance mode".to_owned()
+            } else if !later.0.may_be_managed(name) && cluster.may_run(name) {
+                "make it unmanaged when they have stopped".to_owned()
+            } else {
+                continue;
+            };
+            let what = format!("the instances of {name} must stop for the change of its clone, but would be unmanaged");
+            return Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)));
         }
         Ok(())
     }
@@ -188,9 +190,14 @@ impl Cib {
         }
         let ended: Vec<ResourceId> = self.stopping().filter(|name| !self.cluster().may_run(name)).cloned().collect();
         if !ended.is_empty() {
-            self.status.stopped.extend(ended);
+            self.status.stopped.extend(ended.iter().cloned());
             self.update_definitions();
             self.drop_removed_histories();
+            // All results are of the old definition, and people may have started the new one.
+            let known = ended.iter().flat_map(|name| self.status.nodes.histories_of(name.as_str()));
+            for (node, id) in Vec::from_iter(known.map(|(node, id, _)| (node.clone(), id.clone()))) {
+                self.probe_again(&node, &id);
+            }
         }
         if context.quorate && (self.forget_service_names() | !self.status.stopped.is_empty()) {
             self.forget_stopped();

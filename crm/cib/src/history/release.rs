@@ -34,7 +34,7 @@ pub struct UnmanagedByRules {
     pub resources: BTreeSet<ResourceId>,
     /// Nodes in maintenance mode.
     pub nodes: BTreeSet<NodeId>,
-    /// Probes that rules prevent. Has only those for which a leaving node or a removed resource would wait.
+    /// Probes that rules prevent. Has only those for which a leaving node would wait.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unprobed: BTreeSet<(NodeId, ResourceId)>,
 }

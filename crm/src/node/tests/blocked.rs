@@ -159,3 +159,15 @@ fn a_failed_resource_does_not_count_for_a_set() {
     change(cluster, target_role("disk", TargetRole::Started));
     assert!(cluster.place("wiki").is_some());
 }
+
+#[test]
+fn maintenance_mode_repairs_no_failure() {
+    let cluster = &mut after_failed_instance("");
+    change(cluster, node_mode("beta", Some(NodeMode::Maintenance)));
+    for expected in [("failed", false), ("started", true)] {
+        let many = cluster.summary("beta").resources.into_iter().find(|it| it.name.as_str() == "many").unwrap();
+        assert_eq!((many.instances[1].state.as_str(), many.instances[1].unmonitored), expected);
+        cluster.failing.clear();
+        cluster.pass(Duration::from_secs(3));
+    }
+}

@@ -335,6 +335,21 @@ fn an_unmanaged_clone_is_not_dissolved() {
 }
 
 #[test]
+fn the_new_definition_of_a_dissolved_clone_is_probed() {
+    let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'", true, &[]);
+    let single = |rest| apply(&file(THREE, &format!("{}[resources.many]\nagent = 'ocf:test:web'\n{rest}\n", far())));
+    for rest in [MAINTENANCE, "managed = false"] {
+        assert!(refusal(it.cluster.ask("beta", single(rest))).contains("unmanaged"));
+        it.take(Manage);
+    }
+    it.rest = "";
+    it.take(Change);
+    it.cluster.running = [(node("gamma"), "many--web1".to_owned())].into();
+    it.take(Manage);
+    assert_eq!(it.copies().len(), 1, "{:?}", it.copies());
+}
+
+#[test]
 fn a_probe_that_hangs_on_one_node_delays_none_on_the_others() {
     let mut it = Scenario::after(true, &[Hang("gamma"), Change]);
     let before = it.cluster.ordered("beta", "probe web on alpha");

@@ -66,7 +66,7 @@ pub struct Ticket {
 pub enum NodeMode {
     /// Takes part in the ring and in quorum, runs no resources.
     Standby,
-    /// Resources stay as they are; only failing monitors continue.
+    /// Resources stay as they are; nothing is started, stopped or monitored.
     Maintenance,
     /// Online, even if the cluster file puts the node in standby.
     Online,

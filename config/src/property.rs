@@ -61,7 +61,7 @@ properties! {
     no_quorum_policy: NoQuorumPolicy = NoQuorumPolicy::Stop, "no-quorum-policy";
     /// `symmetric-cluster`: resources may run on any node unless forbidden.
     symmetric_cluster: bool = true, "symmetric-cluster";
-    /// `maintenance-mode`: nothing starts or stops, and only failing monitors continue.
+    /// `maintenance-mode`: resources are neither started, stopped nor monitored.
     maintenance_mode: bool = false, "maintenance-mode";
     /// Default of `managed`. Only CIBs have this property.
     managed_by_default: bool = true, "is-managed-default";

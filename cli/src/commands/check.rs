@@ -8,7 +8,8 @@ use crate::failure::Failure;
 use crate::output::Style;
 use crate::render::text::wrap;
 use api::format_count;
-use api::summary::Summary;
+use api::health::has_failed_instance;
+use api::summary::{ResourceSummary, Summary};
 use config::{Config, NodeId};
 use membership::Electorate;
 use scheduler::check::{Finding, findings, missing_resources, with_ideal_attributes};
@@ -145,21 +146,20 @@ fn running_cluster(context: &Context<'_>) -> Result<CheckedCluster, Failure> {
     let rest = simulate_until_idle(&assume_promotion(&situation, context))
         .ok_or_else(|| never_idle_failure("the running cluster"))?;
     let (title, missing) = ("Present nodes, when the cluster is idle", missing_resources(&rest));
-    let waits = facts::read(&rest).resources.iter().any(|it| !it.managed && !it.failed_on.is_empty());
-    Ok(CheckedCluster { config, rest, voters, title, missing, waits })
+    Ok(CheckedCluster { config, rest, voters, title, missing, waits: false })
 }
 
-/// Returns a finding for each resource that the DC holds back.
+/// Returns a finding for each resource that the DC holds back, or for which it would hold back others.
 fn waiting_resources(status: &Summary) -> Vec<Finding> {
-    let planned = status.resources.iter().filter(|it| !it.planned.is_empty());
-    let waiting = planned.filter_map(|it| Some((&it.name, it.wait_reason.as_ref()?)));
-    waiting
-        .map(|(name, why)| Finding {
-            absent: Some(name.to_string()),
-            behind: None,
-            words: format!("{name} must wait: {why}"),
-        })
-        .collect()
+    let finding = |it: &ResourceSummary| {
+        let words = match &it.wait_reason {
+            Some(why) if !it.planned.is_empty() => format!("{} must wait: {why}", it.name),
+            _ if !it.managed && has_failed_instance(it) => format!("{} has failed, and is unmanaged", it.name),
+            _ => return None,
+        };
+        Some(Finding { absent: Some(it.name.to_string()), behind: None, words })
+    };
+    status.resources.iter().filter_map(finding).collect()
 }
 
 fn vote_only_nodes(config: &Config) -> BTreeSet<NodeId> {

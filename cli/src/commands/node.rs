@@ -17,7 +17,7 @@ pub(crate) enum NodeCommand {
     Standby(Args),
     /// End standby, maintenance mode, or the wait of a node that was lost repeatedly
     Online(Args),
-    /// Put a node in maintenance mode: nothing starts or stops there, and only failing monitors continue
+    /// Put a node in maintenance mode: its resources are not started, stopped or monitored
     Maintenance(Args),
     /// Remove a node that is off from the cluster file, with its fence devices and constraints
     ///

@@ -336,7 +336,7 @@ pub(crate) static NODE: Section = Section {
             "maintenance",
             ValueKind::Bool,
             OptionDefault::Bool(false),
-            "Maintenance mode: nothing starts or stops on the node, and only failing monitors continue.",
+            "Maintenance mode: resources on the node are neither started, stopped nor monitored.",
         ),
         Opt::new(
             "fencing",
@@ -678,7 +678,7 @@ pub(crate) static PROPERTIES: Section = Section {
             "maintenance-mode",
             ValueKind::Bool,
             OptionDefault::Bool(false),
-            "Maintenance mode for the cluster: nothing starts or stops, and only failing monitors continue.",
+            "Maintenance mode for the whole cluster: no resource is started, stopped or monitored.",
         ),
         Opt::new(
             "override-reminder",

@@ -232,6 +232,10 @@ pub struct History {
     /// result that shows its role, or when the cluster has its primaries on other nodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_unknown_role: bool,
+    /// `true` if maintenance mode has ended a failing monitor, and no result has followed. The scheduler takes the
+    /// service as running, so that it stays on its node while people repair it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub was_left_failing: bool,
     /// State in which the service was last seen. It decides which results show that the service has ended.
     #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
     pub last_seen: LastSeen,
@@ -298,9 +302,7 @@ impl History {
         changes.map(|record| record.wall_ms).max().or(self.kept_since_ms)
     }
 
-    /// Returns the latest result.
-    #[must_use]
-    pub fn last_record(&self) -> Option<&OperationRecord> {
+    pub(crate) fn last_record(&self) -> Option<&OperationRecord> {
         self.records.iter().max_by_key(|record| record.call)
     }
 

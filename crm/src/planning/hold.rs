@@ -25,7 +25,6 @@
 //! - it promotes an instance, while another one has failed in an unknown role and the plan does not end that one.
 //! - it must follow a resource that has failed and is unmanaged ([`super::prerequisite`]).
 //! - it starts a monitor before the probe that follows an unmanaged period.
-//! - it ends the failing monitor of an unmanaged service.
 //! - the daemon does not support it.
 //! - the resource failed several times in a row ([`super::pause`]).
 //! - it stops a service for a resource that was not probed yet ([`super::unprobed`]).
@@ -33,13 +32,13 @@
 //! - it only prepares an action that waits: a notification before it, or the end of the monitor of the old role.
 //! - it would stop a healthy resource that cannot be started again now.
 
-use super::prerequisite::{failed_prerequisites, waits_for_prerequisite};
+use super::prerequisite::{failed_prerequisites, waits_for_prerequisite, with_last_failures};
 use super::takeover::{Takeovers, operations};
 use super::{Situation, jobs, pause, removed, unprobed};
 use crate::schedule::{ActionKind, RestartPause, configured_name, performed};
-use cib::{Activity, Cib, History, NodeState};
+use cib::{Cib, History, NodeState};
 use config::{AgentRef, JobId, NodeId, OperationName, ResourceId, secrets_named};
-use resource_agents::{Operation, Outcome};
+use resource_agents::Operation;
 use scheduler::cut::{add_consequences, healthy_on};
 use scheduler::facts::Facts;
 use scheduler::reason::{Reason, ResourceEvent};
@@ -82,7 +81,8 @@ pub(super) fn find_held_actions<'k>(
     let probes = planned_probes(situation, kinds);
     let restarts = unconfirmed_restarts(&probes, &schedule.actions, kinds);
     let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
-    let failed = failed_prerequisites(facts);
+    let last_known = with_last_failures(facts, situation.cib);
+    let failed = failed_prerequisites(&last_known);
     let waits_for_operator = |kind| {
         waits_for_confirmation(situation, kind)
             .or_else(|| waits_for_role(situation, kind, kinds))
@@ -92,7 +92,6 @@ pub(super) fn find_held_actions<'k>(
     for (at, kind) in kinds.iter().enumerate() {
         let why = match kind {
             Err(why) => Some(why.clone()),
-            Ok(kind) if let Some(why) = keeps_failing_monitor(situation, kind) => Some(why),
             // Previews include actions that wait for other reasons: they are consequences of the change, too.
             Ok(kind) if situation.looks_ahead => {
                 waits_for_members(situation, kind).or_else(|| waits_for_operator(kind))
@@ -246,18 +245,6 @@ fn waits_for_release(
     let history = situation.cib.history(node, resource)?;
     ((history.released || situation.cib.probe_state(resource, node).is_some()) && history.is_unconfirmed())
         .then(|| format!("{resource} is still being probed on {node}"))
-}
-
-/// Returns a reason to wait if the action ends the failing monitor of an unmanaged service. Without its result, the
-/// service would count as recovered, and its dependents would start.
-fn keeps_failing_monitor(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
-    let ActionKind::CancelMonitor { node, resource, interval } = kind else { return None };
-    let last = &cib.history(node, resource).filter(|it| it.activity() == Activity::Doubtful)?.last_record()?.report;
-    let is_kept = last.interval == Some(*interval)
-        && last.outcome != Outcome::NotRunning
-        && cib.cluster().is_unmanaged(node, resource)
-        && !cib.cluster().ignores_failure(resource, last);
-    is_kept.then(|| format!("the monitor of {resource} still fails on {node}"))
 }
 
 /// Returns the instances whose start stops a dependent that waits for a probe, each with that probe and the reason.

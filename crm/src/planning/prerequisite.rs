@@ -12,6 +12,7 @@ use scheduler::reason::PREREQUISITE_CONSTRAINT;
 use scheduler::role::Role;
 use scheduler::situation::Situation;
 use scheduler::word::without_instance_number;
+use std::borrow::Cow;
 
 /// Mandatory order after a failed, unmanaged primitive.
 pub(super) struct FailedPrerequisite<'f> {
@@ -22,6 +23,21 @@ pub(super) struct FailedPrerequisite<'f> {
     has_substitute: bool,
     then: Vec<&'f str>,
     operation: OperationName,
+}
+
+/// Adds the failures of which the scheduler is not told: see [`cib::History::was_left_failing`].
+pub(super) fn with_last_failures<'f, 's>(facts: &'f Facts<'s>, cib: &Cib) -> Cow<'f, Facts<'s>> {
+    let mut all = Cow::Borrowed(facts);
+    for (node, status) in cib.status.nodes.online() {
+        for (id, _) in status.resources.eventful().filter(|(_, it)| it.was_left_failing) {
+            let Some(at) = facts.node_named(node.as_str()) else { continue };
+            for failed in all.to_mut().resources.iter_mut().filter(|it| it.base == id.as_str() && it.on.contains(&at)) {
+                failed.failed_on.push(at);
+                failed.managed = false;
+            }
+        }
+    }
+    all
 }
 
 /// Returns the orders that cannot be met, from constraints and groups.
@@ -98,11 +114,11 @@ fn needs_local_copy(facts: &Facts<'_>, constraints: &Constraints, first: Resourc
 /// Bans dependents from the nodes on which they would wait, if other nodes have a healthy copy. Those that run there
 /// may stay.
 pub(super) fn avoid_failed_copies(input: &mut Situation, cib: &Cib) {
-    if cib.cluster().unmanaged_services(|it| it.activity() == Activity::Doubtful).is_empty() {
+    if cib.cluster().unmanaged_services(|it| it.activity() == Activity::Doubtful || it.was_left_failing).is_empty() {
         return;
     }
     let (facts, mut bans) = (scheduler::facts::read(input), Vec::new());
-    for failed in failed_prerequisites(&facts).iter().filter(|it| it.has_substitute) {
+    for failed in failed_prerequisites(&with_last_failures(&facts, cib)).iter().filter(|it| it.has_substitute) {
         let Some(top) = failed.then.first().and_then(|it| facts.resource_named(it)).map(|it| facts.top_level(it))
         else {
             continue;

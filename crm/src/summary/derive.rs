@@ -361,8 +361,9 @@ fn failures(cib: &Cib, now: &Facts<'_>, schedule: Option<&Schedule>, now_ms: u64
     let mut failures = Vec::new();
     for (node, status) in &cib.status.nodes {
         for (resource, history) in status.resources.eventful().filter(|(_, history)| history.failure_count() > 0) {
+            let since = if history.was_left_failing { "not checked since" } else { "recovered since" };
             let last = history.last_failure.as_ref().map_or_else(
-                || fencing_reason(cib, node, resource).unwrap_or_else(|| "recovered since".to_owned()),
+                || fencing_reason(cib, node, resource).unwrap_or_else(|| since.to_owned()),
                 |record| {
                     let report = &record.report;
                     let reason = report.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();

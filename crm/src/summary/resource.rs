@@ -34,7 +34,11 @@ impl<'a> KnownInstance<'a> {
             report.interval.is_some() && record.is_failure() && cib.cluster().ignores_failure(name, report)
         });
         // The cluster treats the resource as running, and so does the summary.
-        let activity = if last.is_some() { Activity::Active } else { history.activity() };
+        let activity = match last {
+            Some(_) => Activity::Active,
+            None if history.was_left_failing => Activity::Doubtful,
+            None => history.activity(),
+        };
         KnownInstance { node, state, history, activity, ignored: last.map(|record| &record.report) }
     }
 
@@ -425,8 +429,6 @@ fn status_remark(cib: &Cib, now: &Facts<'_>, places: &[KnownInstance<'_>]) -> Op
                 "{node} was lost in maintenance mode, so it is not fenced; to recover its resources elsewhere: {}",
                 end_maintenance(cib, node)
             )),
-            // Its monitor continues, even in maintenance mode.
-            _ if place.activity == Activity::Doubtful && place.history.last_record()?.report.interval.is_some() => None,
             _ if now.options.maintenance_mode => {
                 Some("the cluster is in maintenance mode: monitoring is off".to_owned())
             }

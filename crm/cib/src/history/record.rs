@@ -39,6 +39,10 @@ impl Nodes {
             let is_kept =
                 |it: &&OperationRecord| it.key() == key && it.report.outcome == Outcome::NotRunning && !is_managed;
             let last = history.last_record().filter(is_kept).cloned();
+            let is_counted = |last: &OperationRecord| {
+                last.is_failure() && history.failures.iter().any(|it| it.key == key && it.last_wall_ms == last.wall_ms)
+            };
+            history.was_left_failing |= !is_managed && history.last_record().is_some_and(is_counted);
             history.end_operation(key);
             if let Some(mut record) = last {
                 (record.report.interval, record.report.expect) = (None, Outcome::NotRunning);
@@ -487,6 +491,7 @@ impl History {
         if key.name == OperationName::Notify {
             return;
         }
+        self.was_left_failing = false;
         // A reload changes only the parameters of the running service.
         if key.name == OperationName::Reload && !record.is_failure() {
             let once = self.records.iter_mut().filter(|old| old.report.interval.is_none());
@@ -563,6 +568,7 @@ impl History {
 
     /// Deletes the failures, and nothing else. Returns `true` if there were any.
     pub(crate) fn clear_failures(&mut self) -> bool {
+        self.was_left_failing = false;
         let counted = !std::mem::take(&mut self.failures).is_empty();
         self.last_failure.take().is_some() || counted
     }

@@ -161,13 +161,22 @@ fn a_failed_resource_does_not_count_for_a_set() {
 }
 
 #[test]
-fn maintenance_mode_repairs_no_failure() {
-    let cluster = &mut after_failed_instance("");
-    change(cluster, node_mode("beta", Some(NodeMode::Maintenance)));
-    for expected in [("failed", false), ("started", true)] {
-        let many = cluster.summary("beta").resources.into_iter().find(|it| it.name.as_str() == "many").unwrap();
-        assert_eq!((many.instances[1].state.as_str(), many.instances[1].unmonitored), expected);
-        cluster.failing.clear();
-        cluster.pass(Duration::from_secs(3));
-    }
+fn maintenance_mode_neither_repairs_nor_recovers_a_failed_service() {
+    let cluster = &mut started(
+        "prefer.gamma = 9\noperations = [{ name = 'monitor', interval = '1s', on-fail = 'block' }]\n\
+         [resources.wiki]\nagent = 'ocf:test:wiki'\nafter = 'web'",
+    );
+    change(cluster, target_role("wiki", TargetRole::Stopped));
+    cluster.failing.insert("check web".to_owned());
+    cluster.pass(Duration::from_secs(3));
+    change(cluster, node_mode("gamma", Some(NodeMode::Maintenance)));
+    // An operator restarts the service.
+    cluster.failing.clear();
+    let web = cluster.running.take(&(super::cluster::node("gamma"), "web".to_owned()));
+    change(cluster, target_role("wiki", TargetRole::Started));
+    assert_eq!((cluster.place("web"), cluster.place("wiki")), (None, None));
+    assert_eq!(cluster.summary("beta").resources[1].state.as_str(), "failed");
+    cluster.running.extend(web);
+    change(cluster, node_mode("gamma", None));
+    assert!(cluster.place("wiki").is_some(), "{}", cluster.last_events(40));
 }

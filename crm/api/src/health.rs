@@ -89,6 +89,13 @@ pub fn is_down(resource: &ResourceSummary) -> bool {
         {
             true
         }
+        _ if !resource.managed
+            && has_failed_instance(resource)
+            && !resource.promoted.is_empty()
+            && resource.running().promoted == 0 =>
+        {
+            true
+        }
         _ => resource.lacks_promoted || resource.outage.is_some() && resource.missing() > 0,
     }
 }

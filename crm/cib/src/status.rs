@@ -292,7 +292,10 @@ impl History {
     /// Returns `true` if an order is pending, or a failure or a failed notification counts.
     #[must_use]
     pub fn is_eventful(&self) -> bool {
-        !self.pending.is_empty() || !self.failures.is_empty() || self.notification_error.is_some()
+        !self.pending.is_empty()
+            || !self.failures.is_empty()
+            || self.notification_error.is_some()
+            || self.was_left_failing
     }
 
     /// Returns the end of the last operation that has changed the service, in milliseconds since 1970.

@@ -568,7 +568,6 @@ impl History {
 
     /// Deletes the failures, and nothing else. Returns `true` if there were any.
     pub(crate) fn clear_failures(&mut self) -> bool {
-        self.was_left_failing = false;
         let counted = !std::mem::take(&mut self.failures).is_empty();
         self.last_failure.take().is_some() || counted
     }

@@ -177,6 +177,10 @@ fn maintenance_mode_neither_repairs_nor_recovers_a_failed_service() {
     assert_eq!((cluster.place("web"), cluster.place("wiki")), (None, None));
     assert_eq!(cluster.summary("beta").resources[1].state.as_str(), "failed");
     cluster.running.extend(web);
+    cluster.hanging.insert("check web on gamma".to_owned());
+    change(cluster, ControlRequest::Cleanup { resource: None, node: None });
+    assert_eq!(cluster.place("wiki"), None);
+    cluster.hanging.clear();
     change(cluster, node_mode("gamma", None));
     assert!(cluster.place("wiki").is_some(), "{}", cluster.last_events(40));
 }

@@ -38,7 +38,7 @@ const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
 const PLANNED_SEEDS: [(u64, u64); 2] = [(10, 10), (30, 500)];
 /// Seeds that once failed, without and with random cluster files.
 const FAILED_SEEDS: [u64; 3] = [921_100_064, 97_123_820_061, 612_320_205_071];
-const FAILED_FILE_SEEDS: [u64; 20] = [
+const FAILED_FILE_SEEDS: [u64; 21] = [
     813_252_608_182,
     840_249_903_129,
     658_336_060_966,
@@ -58,6 +58,7 @@ const FAILED_FILE_SEEDS: [u64; 20] = [
     710_398_284_092,
     731_231_000_493,
     766_499_002_866,
+    417_343_804_112,
     970_162_700_125,
 ];
 /// Seeds in which the judge of answers once found a fault.

@@ -4,6 +4,7 @@
 
 use crate::access::{Caller, MAX_PREVIEW};
 use crate::audit::AuditStore;
+use crate::client_work::run_for_user;
 use crate::places::Places;
 use anyhow::{Context, Result, bail};
 use api::audit::{AuditRecord, CLAIM_HEADER, ClientClaim};
@@ -289,7 +290,7 @@ impl Session {
         match reply {
             ClientReply::One(response) if !self.caller.is_admin(&self.access.borrow()) => {
                 // Finding the secrets of a large cluster file takes long, and the node uses this thread.
-                spawn_blocking(move || encode(&response.without_secrets())).await?
+                run_for_user(move || encode(&response.without_secrets())).await
             }
             // Shared replies are summaries and events, which contain no secrets.
             reply => reply.into_lines().await,
@@ -342,7 +343,13 @@ async fn read_request(request: Request<Incoming>, limit: usize) -> Result<Contro
     let body = body.map_err(|error| invalid_request(&format!("{error}; the limit is {limit} bytes")))?.to_bytes();
     let (is_small, uri) = (body.len() <= MAX_SMALL_REQUEST, head.uri.clone());
     let parse = move || ControlRequest::from_http(uri.path(), uri.query().unwrap_or_default(), &body);
-    let request = if is_small { parse() } else { spawn_blocking(parse).await.expect("a panic ends the daemon") };
+    let request = if is_small {
+        parse()
+    } else if limit <= MAX_USER_REQUEST {
+        run_for_user(parse).await
+    } else {
+        spawn_blocking(parse).await.expect("a panic ends the daemon")
+    };
     let mut request = request.map_err(|api::RefusedChange { kind, message, hint }| ControlResponse::Refused {
         kind,
         message,

@@ -12,6 +12,7 @@ mod backlog;
 mod before_joining;
 mod blackout;
 mod boot;
+mod client_work;
 mod config_history;
 mod control;
 mod crash_backoff;

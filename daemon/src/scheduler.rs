@@ -2,6 +2,7 @@
 //! for previews of admins, and in a process for each request of other users. Whatever they request, it cannot end the
 //! daemon or use up its memory, and it ends when they leave.
 
+use crate::client_work::run_for_user;
 use crate::control::{Client, ClientReply};
 use anyhow::{Context, Result};
 use crm::node::{SchedulerRequest, SchedulerResult};
@@ -15,7 +16,6 @@ use tokio::io::AsyncWriteExt;
 use tokio::process::Command;
 use tokio::sync::Semaphore;
 use tokio::sync::mpsc::{UnboundedSender, WeakSender};
-use tokio::task::spawn_blocking;
 
 /// Maximum memory of a process, in bytes. A plan for 3,000 resources needs 200 MB.
 const MAX_MEMORY: u64 = 256 << 20;
@@ -125,7 +125,7 @@ fn run_requests(questions: &Receiver<Question>, answers: &UnboundedSender<Schedu
 
 /// Processes a request in another process, which runs this program with `--scheduler`. Fails if it exceeds its limits.
 async fn run_process(question: SchedulerRequest) -> Result<SchedulerResult> {
-    let question = spawn_blocking(move || serde_json::to_vec(&question)).await??;
+    let question = run_for_user(move || serde_json::to_vec(&question)).await?;
     // The path remains valid if an upgrade replaces the program.
     let mut command = Command::new("/proc/self/exe");
     command.arg("--scheduler").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).kill_on_drop(true);
@@ -134,7 +134,7 @@ async fn run_process(question: SchedulerRequest) -> Result<SchedulerResult> {
     input.write_all(&question).await?;
     drop((input, question));
     let output = process.wait_with_output().await?;
-    Ok(spawn_blocking(move || serde_json::from_slice(&output.stdout)).await??)
+    Ok(run_for_user(move || serde_json::from_slice(&output.stdout)).await?)
 }
 
 /// Processes the request on standard input, and prints the result.

@@ -28,6 +28,9 @@ pub(crate) enum SecretCommand {
         /// Read the value from this file
         #[arg(long, value_name = "FILE")]
         from_file: Option<PathBuf>,
+        /// Replace a value in `params` of a resource; its agent must find and stop the service with both values
+        #[arg(long)]
+        force: bool,
         #[command(flatten)]
         how: RunOptions,
     },
@@ -49,10 +52,10 @@ pub(crate) enum SecretCommand {
 
 pub(crate) fn run(command: SecretCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
-        SecretCommand::Set { name, from_file, how } => {
+        SecretCommand::Set { name, from_file, force, how } => {
             let value = read_value(&name, from_file.as_deref())
                 .map_err(|error| Failure::refused(format!("cannot read the value for {name}")).because(error))?;
-            set_secret(&name, value, how, context)
+            set_secret(&name, value, force, how, context)
         }
         SecretCommand::Delete { name, how } if how.dry_run => {
             context.connect()?.request_change(&ControlRequest::DeleteSecret { name: name.clone() }.into_dry_run())?;
@@ -70,10 +73,16 @@ pub(crate) fn run(command: SecretCommand, context: &Context<'_>) -> Result<(), F
     }
 }
 
-fn set_secret(name: &SecretId, value: SecretValue, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
+fn set_secret(
+    name: &SecretId,
+    value: SecretValue,
+    force: bool,
+    how: RunOptions,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
     let mut client = context.connect()?;
     let users = request_secrets(&mut client)?.into_iter().filter(|it| it.name == *name).flat_map(|it| it.users);
-    let (users, request) = (Vec::from_iter(users), ControlRequest::SetSecret { name: name.clone(), value });
+    let (users, request) = (Vec::from_iter(users), ControlRequest::SetSecret { name: name.clone(), value, force });
     let done = client.request_change(&if how.dry_run { request.into_dry_run() } else { request })?;
     if !done.changed {
         context.output.line(&format!("nothing changed: the secret {name} already has this value"));

@@ -214,6 +214,10 @@ pub enum ControlRequest {
         name: SecretId,
         /// New value.
         value: SecretValue,
+        /// `true` to replace a value in `params` of a resource. Its agent must find and stop the service with both
+        /// values (default `false`).
+        #[serde(default)]
+        force: bool,
     },
     /// Deletes a secret that is not in use. The response comes once a quorum of nodes has stored this.
     DeleteSecret {

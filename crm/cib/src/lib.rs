@@ -59,7 +59,7 @@ pub use resource_map::ResourceMap;
 pub use roll_out::{
     RollOut, RollOutObstacle, RollOutStage, RollOuts, is_joining, is_withheld, resume_roll_outs, roll_out_of,
 };
-pub use secret::{check_secret, secret_reports};
+pub use secret::{check_replacement, check_secret, secret_reports};
 pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,
     OperationRecord, PendingOrder, RecordSlot, Status,

@@ -5,7 +5,9 @@ use crate::apply::{ChangeNews, ViewContext, require_quorum};
 use crate::{Cib, Definition, Durable};
 use api::control::Refusal;
 use api::{RefusedChange, SecretReport, join_names};
-use config::{Config, MAX_SECRET, SecretId, SecretUser, SecretValue, secrets_in_sets, secrets_named};
+use config::{
+    AgentRef, Config, MAX_SECRET, SecretId, SecretUser, SecretValue, Service, secrets_in_sets, secrets_named,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -86,6 +88,33 @@ pub fn check_secret(cib: &Cib, name: &SecretId, value: Option<&SecretValue>) -> 
         return Ok(stored.get(name) != value);
     };
     Err(RefusedChange::new(Refusal::Invalid, format!("the secret {name} was not set: {why}"), None))
+}
+
+/// Checks that a new value of a secret cannot hide a service from its agent.
+///
+/// # Errors
+/// Refuses it if a resource has the secret as a parameter. Programs and containers are found by their names.
+pub fn check_replacement(cib: &Cib, name: &SecretId, value: &SecretValue) -> Result<(), RefusedChange> {
+    let may_hide = |(secret, user): &(SecretId, SecretUser)| {
+        let SecretUser::Resource(id) = user else { return false };
+        let histories = cib.status.nodes.histories_of(id.as_str()).filter(|(.., it)| it.may_run());
+        let started = histories.flat_map(|(.., it)| it.started.iter().chain(it.before_adoption.as_deref()));
+        let mut agents = started.map(|it| Some(&it.agent)).chain([cib.definitions.resources.get(id)]);
+        secret == name
+            && !agents.all(|it| matches!(it, Some(AgentRef::Service(Service::Program(_) | Service::Container(_)))))
+    };
+    let users = Vec::from_iter(secret_uses(cib).into_iter().filter(may_hide).map(|(_, user)| user));
+    if users.is_empty() || cib.durable.secrets.get(name).is_none_or(|old| old == value) {
+        return Ok(());
+    }
+    let message = format!(
+        "the secret {name} was not set: it is a parameter of {}. With a new value, an agent may miss its running \
+         service, which would then run twice",
+        join_names(&users)
+    );
+    let hint = "set a secret with another name, and refer to that in the cluster file. Or add --force if the service \
+                is stopped, or its agent finds and stops it with both values";
+    Err(RefusedChange::new(Refusal::Conflict, message, Some(hint)))
 }
 
 fn check_deletion(cib: &Cib, name: &SecretId) -> Result<(), RefusedChange> {

@@ -110,6 +110,7 @@ prefer = { beta = 100, far = "never" }
          sed s/KEY_FILE/KEY/ next.toml >plain.toml; paceline validate plain.toml 2>&1 | grep 'to its disk'
          timeout 60 sh -c 'until paceline logs box | grep got.box; do sleep 1; done'
          if grep -rlsF -D skip {PLANTED} /var/lib/containers /run/containers >&2; then false; fi
+         echo {PLANTED}-box2 | paceline secret set box
          paceline resource delete box --yes; paceline wait"
     );
     shell(hosts, "beta", &script)?;
@@ -143,7 +144,8 @@ fn use_secrets(hosts: &Hosts) -> Result<(), String> {
          paceline apply next.toml; paceline wait; paceline alert test page
          pwd | paceline secret set switch
          paceline fencing update switch 'directory=${{secret:switch}}'
-         echo {PLANTED}-new | paceline secret set web | grep 'resource restart web'"
+         echo {PLANTED}-new | paceline secret set web 2>&1 | grep 'parameter of resource web'
+         echo {PLANTED}-new | paceline secret set web --force | grep 'resource restart web'"
     ))?;
     expect_value(hosts, "alpha", "db", "db")?;
     expect_value(hosts, FAR, "checked", "new")?;
@@ -158,7 +160,7 @@ fn use_secrets(hosts: &Hosts) -> Result<(), String> {
     // A new daemon stops a banned service with the last value that its node was allowed to have.
     run(&format!(
         "paceline node maintenance far --wait; paceline resource ban web far --yes
-         echo {PLANTED}-last | paceline secret set web
+         echo {PLANTED}-last | paceline secret set web --force
          paceline cluster restart far; paceline node online far --yes; paceline wait"
     ))?;
     expect_value(hosts, FAR, "stopped", "new")?;
@@ -179,7 +181,11 @@ fn use_secrets(hosts: &Hosts) -> Result<(), String> {
 /// gamma misses a change. After a power failure, it and beta must fence alpha with a secret before `db` can start.
 fn start_cold(hosts: &mut Hosts) -> Result<(), String> {
     hosts.cut_power("gamma")?;
-    shell(hosts, "alpha", &format!("paceline wait gamma offline; echo {PLANTED}-cold | paceline secret set db"))?;
+    shell(
+        hosts,
+        "alpha",
+        &format!("paceline wait gamma offline; echo {PLANTED}-cold | paceline secret set db --force"),
+    )?;
     ["beta", "alpha"].iter().try_for_each(|node| hosts.cut_power(node))?;
     ["beta", "gamma"].iter().try_for_each(|node| hosts.boot(node))?;
     hosts.wait_until_idle("gamma", 3)?;

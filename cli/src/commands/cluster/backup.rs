@@ -242,7 +242,7 @@ fn add_missing_secrets(mut secrets: SecretValues, context: &Context<'_>) -> Resu
         request_secrets(client)?.iter().filter(|it| !it.is_set).filter_map(|it| secrets.remove_entry(&it.name))
     {
         let done = format!("the missing secret {name} is restored");
-        client.request_change(&ControlRequest::SetSecret { name, value })?;
+        client.request_change(&ControlRequest::SetSecret { name, value, force: false })?;
         context.output.line(&done);
     }
     if !secrets.is_empty() {

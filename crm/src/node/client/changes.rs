@@ -33,7 +33,10 @@ pub(crate) fn checked_change(member: &Member, now: Moment, client: ClientId, req
         ControlRequest::Fence { node, purpose } => fence(member, now, node, purpose),
         ControlRequest::SwitchOn { node } => switch_on(member, node),
         ControlRequest::ConfirmFenced { node } => confirm_fenced(member, now, node),
-        ControlRequest::SetSecret { name, value } => change_secret(member, name, Some(value)),
+        ControlRequest::SetSecret { name, value, force } => {
+            let change = change_secret(member, name.clone(), Some(value.clone()))?;
+            if force { Ok(change) } else { cib::check_replacement(member.cib(), &name, &value).map(|()| change) }
+        }
         ControlRequest::DeleteSecret { name } => change_secret(member, name, None),
         ControlRequest::RunJob { job } => run_job(member, now, client, job),
         ControlRequest::ResetJob { job } => change_job(member, job, JobChange::Reset),

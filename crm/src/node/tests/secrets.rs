@@ -7,7 +7,7 @@ use api::control::ControlRequest;
 use config::SecretValue;
 
 fn set(name: &str, value: &str) -> ControlRequest {
-    ControlRequest::SetSecret { name: name.parse().unwrap(), value: SecretValue::new(value) }
+    ControlRequest::SetSecret { name: name.parse().unwrap(), value: SecretValue::new(value), force: true }
 }
 
 fn with_secret() -> String {
@@ -51,6 +51,31 @@ fn a_secret_exists_as_long_as_a_service_needs_it() {
         cluster.rest("alpha");
         assert!(cluster.change("beta", delete()));
         assert!(refusal(cluster.ask("beta", delete())).contains("there is no secret"));
+    }
+}
+
+#[test]
+fn a_new_value_hides_no_service_from_its_agent() {
+    let plain = |value| ControlRequest::SetSecret {
+        name: "key".parse().unwrap(),
+        value: SecretValue::new(value),
+        force: false,
+    };
+    for next in [String::new(), service("many")] {
+        let mut cluster = Cluster::idle(THREE, "");
+        cluster.change("alpha", plain("old"));
+        cluster.change_file("alpha", &with_secret());
+        cluster.hanging.insert("stop many".to_owned());
+        for tables in [None, Some(&next)] {
+            tables.into_iter().for_each(|it| cluster.change_file("alpha", it));
+            for request in [plain("new"), plain("new").into_dry_run()] {
+                assert!(refusal(cluster.ask("beta", request)).contains("parameter of resource many"), "{tables:?}");
+            }
+            assert!(!cluster.change("beta", plain("old")));
+        }
+        cluster.hanging.clear();
+        cluster.rest("alpha");
+        assert!(cluster.change("beta", plain("new")), "{next}");
     }
 }
 

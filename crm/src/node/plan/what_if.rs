@@ -13,7 +13,7 @@ use cib::{Cib, NodeState, ProposedFile};
 use config::{NodeId, OperationName, ResourceId};
 use membership::Incarnation;
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Returns the schedule, with the reasons why resources run nowhere or stay where they should not be.
@@ -177,19 +177,17 @@ fn placement_obstacle(moved: &Situation<'_>, schedule: &Schedule, name: &Resourc
         .unwrap_or_else(|| "a failure, an earlier move or a mandatory score keeps it on another node".to_owned())
 }
 
-/// Returns the reason why a primitive that is assigned to its target node does not get there without an operator.
+/// Returns the reason why a primitive that is assigned to its target node cannot get there now.
 fn lasting_wait(moved: &Situation<'_>, schedule: &Schedule, name: &ResourceId, node: &NodeId) -> Option<String> {
     let arrives = operations(schedule).any(|it| {
         let is_arrival = it.name.brings_up() || it.name == OperationName::Promote;
         is_arrival && it.node == *node && it.resource.base_name() == name.as_str()
     });
-    let histories = moved.cib.status.nodes.online().flat_map(|(_, it)| it.resources.values());
-    let pending = BTreeSet::from_iter(histories.flat_map(|it| it.pending.values()).map(|it| it.key.name));
-    // The wait may be for a stop in progress.
-    if arrives || pending.contains(&OperationName::Stop) || is_on(moved.cib, name, node) {
+    if arrives || is_on(moved.cib, name, node) {
         return None;
     }
-    let is_idle = pending.is_empty() && schedule.held.is_empty();
+    let mut histories = moved.cib.status.nodes.online().flat_map(|(_, it)| it.resources.values());
+    let is_idle = histories.all(|it| it.pending.is_empty()) && schedule.held.is_empty();
     let stay = schedule.staying.get(name).filter(|_| !schedule.held_resources.contains(name)).map(|it| &it.because);
     schedule.wait_reasons.get(name).or(stay).cloned().or_else(|| {
         // The explanation of a clone may concern another instance.

@@ -53,9 +53,13 @@ fn a_move_leaves_no_dependent_behind() {
 #[test]
 fn a_blocked_dependent_prevents_a_move() {
     let monitor = "operations = [{ name = 'monitor', interval = '1s', on-fail = 'block' }]";
-    let cluster = &mut started(&format!("after = 'disk'\nprefer.gamma = 9\n{monitor}"));
+    let wiki = "[resources.wiki]\nagent = 'ocf:test:wiki'";
+    let cluster = &mut started(&format!("after = 'disk'\nprefer.gamma = 9\n{monitor}\n{wiki}"));
     cluster.failing.insert("check web".to_owned());
     cluster.pass(Duration::from_secs(3));
+    expect_refusal(cluster, move_to("disk", "beta"), "as long as web runs on gamma");
+    cluster.hanging.insert("stop wiki".to_owned());
+    change(cluster, target_role("wiki", TargetRole::Stopped));
     expect_refusal(cluster, move_to("disk", "beta"), "as long as web runs on gamma");
 }
 

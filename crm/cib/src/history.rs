@@ -11,3 +11,4 @@ pub(crate) mod redefinition;
 pub(crate) mod release;
 pub(crate) mod restart_backoff;
 pub(crate) mod unverified;
+pub(crate) mod weak_check;

@@ -236,6 +236,9 @@ pub struct History {
     /// service as running, so that it stays on its node while people repair it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub was_left_failing: bool,
+    /// [`Operation::has_weak_check`] of the last order.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_weak_check: bool,
     /// State in which the service was last seen. It decides which results show that the service has ended.
     #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
     pub last_seen: LastSeen,

@@ -380,6 +380,14 @@ impl DcState {
                 self.engine.handle_news(news);
                 Progress::Unforeseen(format!("{} needs another probe on {node}", report.resource))
             }
+            // The result is the expected one, but does not allow the start that follows it.
+            ChangeNews::Recorded { node, report }
+                if report.is_probe()
+                    && member.cib().probe_state(&report.resource, node) > Some(cib::ProbeState::Due) =>
+            {
+                self.engine.handle_news(news);
+                Progress::Unforeseen(format!("{} may still run on {node}", report.resource))
+            }
             // A confirmation has made new probes due.
             ChangeNews::Fenced { entry, .. }
                 if entry.by.is_none() && !member.cib().cluster().doubted_instances(None).is_empty() =>

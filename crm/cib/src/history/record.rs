@@ -205,10 +205,16 @@ impl Cib {
             self.status.joining.insert(target.clone());
             return Err(format!("a quorum must first store that {resource} may run on {target}"));
         }
+        let is_precaution = *name == OperationName::Stop
+            && !is_manual_order(id)
+            && self.history(node, resource).is_some_and(History::was_not_found);
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.get_or_default(resource);
         let has_failed = history.activity() == Activity::Doubtful;
-        history.last_seen.record_order(operation, has_failed);
+        if !is_precaution {
+            history.last_seen.record_order(operation, has_failed);
+            history.has_weak_check = operation.has_weak_check();
+        }
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
         if name.brings_up() || *name == OperationName::Reload || history.running_definition().is_none() {
             let before = history.started.replace(Definition::of(operation));
@@ -259,6 +265,9 @@ impl Cib {
         }
         if self.history(node, &report.resource).is_some_and(|it| it.is_from_former_monitor(report)) {
             return None;
+        }
+        if is_failure(report) && self.excuse_precautionary_stop(node, report) {
+            return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
         }
         if report.order.is_some_and(is_manual_order) && is_failure(report) {
             return Some(self.record_manual_failure(node, report));

@@ -114,7 +114,7 @@ impl Cib {
             return true;
         }
         // The instances of a unique clone share one entry, which this result cannot clear.
-        if !report.strict_outcome().is_agent_error() && self.config.resources.contains_key(&report.resource) {
+        if !self.is_inconclusive(node, report) && self.config.resources.contains_key(&report.resource) {
             self.mark_verified(&report.resource, node);
         }
         false
@@ -137,7 +137,7 @@ impl Cib {
         if is_due {
             history.has_tentative_probe = true;
             self.probe_again(node, id);
-        } else if history.activity() == Activity::Doubtful || report.strict_outcome().is_agent_error() {
+        } else if history.activity() == Activity::Doubtful || self.is_inconclusive(node, report) {
             self.mark_unverified(id, node, ProbeState::Unverifiable);
         }
         is_due

@@ -32,7 +32,7 @@ pub enum ProbeState {
     Due,
     /// Like `Unverifiable`, for a clone that has had its primaries since. Only the start on this node waits.
     UnverifiableReplica,
-    /// The last probe could not run the agent, or the node has left without it.
+    /// The last probe could not run the agent or had a [weak check](super::weak_check), or the node has left without it.
     Failed,
     /// The definition has changed while the state was unknown. Only a probe that finds the service counts.
     Unverifiable,
@@ -68,6 +68,10 @@ impl Cib {
     fn describe_unverified_on(&self, id: &ResourceId, node: &NodeId) -> String {
         let doubt = if self.is_unverifiable(id, node) {
             format!("may run with another definition on {node}, where it was unmanaged;")
+        } else if self.history(node, id).is_some_and(|it| it.has_weak_check) {
+            format!(
+                "may have been started by hand on {node}, where only a successful stop excludes this (`tolerated-failures`);"
+            )
         } else {
             format!("may have been started by hand on {node}, where it cannot be checked; repair its agent or")
         };
@@ -204,13 +208,13 @@ impl Cib {
 
     /// Updates the entries of a resource after its history has got this result.
     pub(crate) fn verify(&mut self, node: &NodeId, report: &ActionReport) {
-        let (id, lacks_agent) = (&report.resource, report.strict_outcome().is_agent_error());
+        let (id, is_inconclusive) = (&report.resource, self.is_inconclusive(node, report));
         let Ok(name) = &ResourceId::new(id.base_name()) else { return };
         let is_configured = self.config.resources.contains_key(name);
         let is_found = report.is_probe() && report.outcome.is_running();
-        if !lacks_agent && is_configured && (is_found || !self.is_unverifiable(name, node)) {
+        if !is_inconclusive && is_configured && (is_found || !self.is_unverifiable(name, node)) {
             self.mark_verified(name, node);
-        } else if lacks_agent && report.is_probe() && self.probe_state(name, node) >= Some(ProbeState::Due) {
+        } else if is_inconclusive && report.is_probe() && self.probe_state(name, node) >= Some(ProbeState::Due) {
             if !self.is_unverifiable(name, node) {
                 self.set_probe_state(name, node, Some(ProbeState::Failed));
             }

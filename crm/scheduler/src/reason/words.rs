@@ -86,6 +86,7 @@ impl fmt::Display for Reason {
             Reason::Assigned(Role::Promoted) => "it is selected for promotion",
             Reason::Assigned(_) => "it is assigned to this node",
             Reason::StopAll => "stop-all-resources is set",
+            Reason::Unverified => "it was unmanaged, and its check can fail while it runs",
             Reason::NotConfigured => "it is no longer configured",
             Reason::Maintenance => "it is in maintenance mode",
             Reason::LockExpired => "its lock to the node expired (shutdown-lock-limit)",

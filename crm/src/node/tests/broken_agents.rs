@@ -310,6 +310,8 @@ fn no_second_copy_follows_a_start_by_hand_where_the_agent_is_broken() {
             (matches!(begin[0], Manage(_)), Break(host, [NOT_FOUND, NOT_EXECUTABLE][random.usize(..2)]));
         let (before, after) = [(broken, broken), (Repair(host), broken), (Repair(host), Repair(host))]
             [random.usize(usize::from(place == host)..3)];
+        let is_weak = random.u8(..3) == 0;
+        let (before, after) = if is_weak { (Repair(host), FailCheck(host)) } else { (before, after) };
         let mut steps: Vec<_> = [before, Cleanup].into_iter().chain(begin).map(|it| (it, 1)).collect();
         let restarts = [KillDaemon(host), KillDaemon(place), RestartMembers];
         let others = [Cleanup, CleanupOn(host), RenameAndChange, ChangeParameter];
@@ -329,10 +331,17 @@ fn no_second_copy_follows_a_start_by_hand_where_the_agent_is_broken() {
         }
         // Requests go to beta.
         steps.extend((host != "beta" && random.bool()).then_some((Leave(host), 1)));
-        let result = Scenario::run(place, false, &steps);
+        let result = Scenario::run(place, is_weak, &steps);
         failures.extend(result.err().map(|text| format!("to repeat it: SEED={seed}: {text}")));
     }
     assert!(failures.is_empty(), "{} scenarios failed\n{}", failures.len(), failures.join("\n"));
+}
+
+#[test]
+fn an_inconclusive_probe_ends_the_transition_before_its_start() {
+    use Step::*;
+    let steps = [Manage(false), StopByHand, StartByHand("beta"), FailCheck("beta"), KillDaemon("alpha"), Manage(true)];
+    Scenario::run("alpha", true, &steps.map(|it| (it, 2))).unwrap();
 }
 
 impl Scenario {

@@ -1,7 +1,7 @@
 //! Monitors that may fail without a recovery.
 
 use super::THREE;
-use super::cluster::{Cluster, file, move_to, node, node_mode, resource, service};
+use super::cluster::{Cluster, confirm_stopped, file, move_to, node, node_mode, resource, service};
 use super::remote::far;
 use api::OverrideEdit;
 use api::control::ControlRequest;
@@ -243,4 +243,53 @@ fn a_remote_node_remembers_a_service_that_was_started_by_hand() {
     cluster.change_file("beta", &tables(&options));
     cluster.pass(Duration::from_secs(20));
     assert!(cluster.calls.contains_key("stop web on far"), "{}", cluster.last_events(40));
+}
+
+/// Returns a cluster in which the service was unmanaged while these calls began to fail, and was moved to `place`.
+fn after_work_by_hand(place: Option<&str>, failing: &[&str]) -> Cluster {
+    let mut cluster = failing_on("alpha", "tolerated-failures = 30");
+    cluster.failing.clear();
+    cluster.change_file("beta", &tables("tolerated-failures = 30\nmaintenance = true"));
+    cluster.running = place.map(|it| (node(it), "web".to_owned())).into_iter().collect();
+    cluster.failing.extend(failing.iter().map(ToString::to_string));
+    cluster.change_file("beta", &tables("tolerated-failures = 30"));
+    cluster.pass_with_losses(Duration::from_secs(60));
+    cluster
+}
+
+#[test]
+fn a_stop_ends_a_copy_that_no_check_has_found() {
+    for place in ["gamma", "far"] {
+        let cluster = after_work_by_hand(Some(place), &[&format!("check web on {place}")]);
+        assert!(cluster.place("web").is_some_and(|it| it != place), "{}", cluster.last_events(40));
+    }
+}
+
+#[test]
+fn no_precautionary_stop_disturbs_a_copy_that_runs_or_a_node_in_maintenance() {
+    let mut cluster = after_work_by_hand(Some("alpha"), &[]);
+    let maintenance = Some(NodeMode::Maintenance);
+    for (name, mode) in [("alpha", maintenance), ("far", maintenance), ("gamma", maintenance), ("gamma", None)] {
+        cluster.change("beta", node_mode(name, mode));
+        cluster.pass(Duration::from_secs(20));
+    }
+    assert!(!cluster.calls.contains_key("stop web"), "{}", cluster.last_events(40));
+    cluster.running.clear();
+    for request in [cleanup(None), node_mode("alpha", None)] {
+        cluster.change("beta", request);
+        cluster.pass(Duration::from_secs(20));
+    }
+    assert_eq!(["gamma", "far"].map(|it| cluster.calls.contains_key(&format!("stop web on {it}"))), [true, false]);
+}
+
+#[test]
+fn a_failed_precautionary_stop_needs_a_confirmation_and_no_fencing() {
+    for place in ["gamma", "far"] {
+        let stop = format!("stop web on {place}");
+        let mut cluster = after_work_by_hand(None, &[&stop]);
+        assert!(cluster.running.is_empty() && cluster.ordered("beta", &stop) == 1, "{}", cluster.last_events(40));
+        cluster.change("beta", confirm_stopped("web", place));
+        cluster.rest("beta");
+        assert!(cluster.fenced.is_empty() && cluster.running.len() == 1, "{}", cluster.last_events(40));
+    }
 }

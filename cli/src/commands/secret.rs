@@ -139,7 +139,7 @@ fn format_secrets(secrets: &[SecretReport]) -> String {
     };
     let format = |SecretReport { name, is_set, users }: &SecretReport| {
         let text = match (is_set, join_names(users)) {
-            _ if users.is_empty() => "not in use".to_owned(),
+            _ if users.is_empty() => "not in the cluster file".to_owned(),
             (true, users) => users,
             (false, users) => format!("MISSING, needed by {users}"),
         };

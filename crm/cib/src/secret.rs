@@ -2,7 +2,7 @@
 //! CIB has their values in memory, and the daemon encrypts them for its disk.
 
 use crate::apply::{ChangeNews, ViewContext, require_quorum};
-use crate::{Cib, Definition, Durable};
+use crate::{Cib, Definition, Durable, NodeState};
 use api::control::Refusal;
 use api::{RefusedChange, SecretReport, join_names};
 use config::{
@@ -95,17 +95,20 @@ pub fn check_secret(cib: &Cib, name: &SecretId, value: Option<&SecretValue>) -> 
 /// # Errors
 /// Refuses it if a resource has the secret as a parameter. Programs and containers are found by their names.
 pub fn check_replacement(cib: &Cib, name: &SecretId, value: &SecretValue) -> Result<(), RefusedChange> {
-    let may_hide = |(secret, user): &(SecretId, SecretUser)| {
+    let may_hide = |user: &&SecretUser| {
         let SecretUser::Resource(id) = user else { return false };
         let histories = cib.status.nodes.histories_of(id.as_str()).filter(|(.., it)| it.may_run());
         let started = histories.flat_map(|(.., it)| it.started.iter().chain(it.before_adoption.as_deref()));
         let mut agents = started.map(|it| Some(&it.agent)).chain([cib.definitions.resources.get(id)]);
-        secret == name
-            && !agents.all(|it| matches!(it, Some(AgentRef::Service(Service::Program(_) | Service::Container(_)))))
+        !agents.all(|it| matches!(it, Some(AgentRef::Service(Service::Program(_) | Service::Container(_)))))
     };
-    let users = Vec::from_iter(secret_uses(cib).into_iter().filter(may_hide).map(|(_, user)| user));
-    if users.is_empty() || cib.durable.secrets.get(name).is_none_or(|old| old == value) {
+    if cib.durable.secrets.get(name).is_none_or(|old| old == value) {
         return Ok(());
+    }
+    let known = users_of(cib, name);
+    let users = Vec::from_iter(known.iter().filter(may_hide));
+    if users.is_empty() {
+        return if known.is_empty() { check_unseen_users(cib, name) } else { Ok(()) };
     }
     let message = format!(
         "the secret {name} was not set: it is a parameter of {}. With a new value, an agent may miss its running \
@@ -117,14 +120,28 @@ pub fn check_replacement(cib: &Cib, name: &SecretId, value: &SecretValue) -> Res
     Err(RefusedChange::new(Refusal::Conflict, message, Some(hint)))
 }
 
+fn users_of(cib: &Cib, name: &SecretId) -> Vec<SecretUser> {
+    secret_uses(cib).into_iter().filter(|(it, _)| it == name).map(|(_, user)| user).collect()
+}
+
+/// Refuses a change while a node may run services whose definitions only this node knows.
+fn check_unseen_users(cib: &Cib, name: &SecretId) -> Result<(), RefusedChange> {
+    let unseen =
+        cib.status.nodes.iter().filter(|(node, it)| it.state == NodeState::Unseen && !cib.cluster().is_vote_only(node));
+    let Some(node) = unseen.map(|(node, _)| node).chain(&cib.durable.inventory_due).next() else { return Ok(()) };
+    let message = format!("the secret {name} was not changed: a service on {node} may still use it");
+    let hint = format!("wait until {node} has joined the cluster, or fence it");
+    Err(RefusedChange::new(Refusal::Conflict, message, Some(&hint)))
+}
+
 fn check_deletion(cib: &Cib, name: &SecretId) -> Result<(), RefusedChange> {
     if !cib.durable.secrets.contains_key(name) {
         let hint = Some("see: paceline secret list");
         return Err(RefusedChange::new(Refusal::NotFound, format!("there is no secret {name}"), hint));
     }
-    let users = Vec::from_iter(secret_uses(cib).into_iter().filter(|(it, _)| it == name).map(|(_, user)| user));
+    let users = users_of(cib, name);
     if users.is_empty() {
-        return Ok(());
+        return check_unseen_users(cib, name);
     }
     let message = format!("the secret {name} was not deleted: it is in use by {}", join_names(&users));
     let hint = "remove the references from the cluster file, and wait until the services have stopped or restarted";

@@ -80,6 +80,21 @@ fn a_new_value_hides_no_service_from_its_agent() {
 }
 
 #[test]
+fn an_unseen_node_may_use_any_secret() {
+    let (mut cluster, name) = (Cluster::idle(THREE, ""), || "key".parse().unwrap());
+    cluster.change("alpha", set("key", "old"));
+    THREE.iter().for_each(|name| cluster.kill_daemon(name));
+    cluster.fencing_fails = u32::MAX;
+    THREE[1..].iter().for_each(|name| cluster.boot(name));
+    cluster.join(&[&THREE[1..]]);
+    cluster.pass(std::time::Duration::from_secs(30));
+    let replace = ControlRequest::SetSecret { name: name(), value: SecretValue::new("new"), force: false };
+    for request in [replace, ControlRequest::DeleteSecret { name: name() }] {
+        assert!(refusal(cluster.ask("beta", request)).contains("on alpha may still use it"));
+    }
+}
+
+#[test]
 fn invalid_and_too_many_secrets_are_refused() {
     let (mut cluster, long) = (Cluster::idle(THREE, ""), "x".repeat(config::MAX_SECRET));
     (0..15).for_each(|number| assert!(cluster.change("alpha", set(&format!("s{number}"), &long))));

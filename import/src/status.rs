@@ -134,6 +134,7 @@ fn read_histories<'a>(
             restart: None,
             over_fencing_limit: false,
             unconfirmed: false,
+            unverified: false,
             operations: Vec::new(),
         };
         xml.for_each_child(&element, &mut |xml, child| {

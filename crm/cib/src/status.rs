@@ -239,6 +239,10 @@ pub struct History {
     /// [`Operation::has_weak_check`] of the last order.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_weak_check: bool,
+    /// `true` on a node in maintenance mode if people had no opportunity to start the service there: it has run under
+    /// the cluster's control, and was neither unmanaged nor dormant since. Then even a weak check allows a failover.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_bystander: bool,
     /// State in which the service was last seen. It decides which results show that the service has ended.
     #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
     pub last_seen: LastSeen,

@@ -488,7 +488,7 @@ impl DcState {
         let graph = schedule.graph.clone();
         let applied = member.controller.applied_count();
         self.planned = Some(Arc::new(schedule));
-        self.recheck = recheck;
+        self.recheck = recheck.into_iter().chain(self.dormant.deadline(member.cib(), now.at)).min();
         if graph.is_empty() {
             self.engine.drop_graph();
             let rebalances = member.is_quorate() && !member.cib().durable.overrides.rebalance.is_empty();

@@ -36,7 +36,8 @@ impl DormantServices {
             let pauses = plan.pauses.iter().any(|it| it.resource.base_name() == name.as_str());
             if !rising.contains(name.as_str()) {
                 if pauses || plan.wait_reasons.contains_key(&name) || !plan.held_resources.contains(&name) {
-                    self.0.entry(name).or_insert(now);
+                    let since = *self.0.entry(name.clone()).or_insert(now);
+                    due.extend((now - since >= MIN_DORMANT_TIME && has_bystander(cib, &name)).then_some(name));
                 }
             } else if self.0.get(&name).is_some_and(|since| now - *since >= MIN_DORMANT_TIME) {
                 due.insert(name);
@@ -47,10 +48,23 @@ impl DormantServices {
         (!due.is_empty()).then_some(UnmanagedChange::Probe(due))
     }
 
+    /// Returns the time of the next plan that [`DormantServices::on_plan`] needs.
+    pub(super) fn deadline(&self, cib: &Cib, now: Instant) -> Option<Instant> {
+        let ends =
+            self.0.iter().filter(|(name, _)| has_bystander(cib, name)).map(|(_, since)| *since + MIN_DORMANT_TIME);
+        ends.filter(|it| *it > now).min()
+    }
+
     /// Handles the delivery of a request for probes.
     pub(super) fn on_probes(&mut self, names: &BTreeSet<ResourceId>) {
         self.0.retain(|name, _| !names.contains(name));
     }
+}
+
+/// Returns `true` if the CIB must know at once that a service is dormant. The probes of the next view would not help.
+fn has_bystander(cib: &Cib, name: &ResourceId) -> bool {
+    let histories = || cib.status.nodes.histories_of(name.as_str()).map(|(.., it)| it);
+    histories().any(|it| it.is_bystander) && !histories().any(cib::History::is_starting)
 }
 
 /// Returns the change that the CIB needs before a plan for this situation.

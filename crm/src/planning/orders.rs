@@ -2,27 +2,24 @@
 //! without reading the configuration.
 //!
 //! Orders that only a running cluster needs are added before the audit. After it, actions are only left out: those that
-//! must wait (see [`super::hold`]), with all that depend on them. Only [`slow_instances`] removes orders, and
-//! only [`precautionary_stops`] adds actions.
+//! must wait (see [`super::hold`]), with all that depend on them. Only [`slow_instances`] removes orders.
 
 use super::call::CallBuilder;
 use super::edge::add_order;
 use super::hold::{self, HeldActions};
 use super::takeover::{Takeovers, operations};
 use super::{Situation, removed, slow_instances};
-use crate::schedule::{Action, ActionId, ActionKind, Graph, configured_name, performed};
+use crate::schedule::{Action, ActionId, ActionKind, Graph, configured_name};
 use cib::{Cib, NodeState};
 use config::{NodeId, OperationName};
 use membership::Incarnation;
-use resource_agents::{LastSeen, Operation};
+use resource_agents::Operation;
 use scheduler::audit::Violation;
 use scheduler::cut::{SafeSchedule, remove_violations};
 use scheduler::facts::Facts;
 use scheduler::graph::Carrier;
 use scheduler::reason::Reason;
 use scheduler::schedule::{self as answer, ScheduledAction, ScheduledOperation};
-use std::cell::LazyCell;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -76,30 +73,9 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
         let (id, enough) = (ActionId(*place), action.enough);
         actions.push(Action { id, cause, kind, after, enough });
     }
-    for (id, kind) in (count..).map(ActionId).zip(precautionary_stops(situation, facts, &actions)) {
-        actions.push(Action { id, cause: Arc::new(Reason::Unverified), kind, after: Vec::new(), enough: None });
-    }
     let graph = Graph { actions };
     // A graph that contains only marks counts as empty.
     AuditedPlan { schedule, graph: if graph.is_empty() { Graph::default() } else { graph }, held, refused }
-}
-
-/// Returns the [precautionary stops](Cib::precautionary_stops) of resources that have none of the `planned` actions.
-fn precautionary_stops(situation: &Situation<'_>, facts: &Facts<'_>, planned: &[Action]) -> Vec<ActionKind> {
-    if !situation.quorum.quorate || situation.waiting_for_nodes || situation.is_cold_start {
-        return Vec::new();
-    }
-    let calls = LazyCell::new(|| CallBuilder::new(situation, facts, &answer::Schedule::default()));
-    let busy =
-        LazyCell::new(|| BTreeSet::from_iter(planned.iter().filter_map(|it| Some(&performed(&it.kind)?.resource))));
-    let due = situation.cib.precautionary_stops().filter(|(name, _)| !busy.contains(name));
-    let stops = due.filter_map(|(name, node)| {
-        let at = facts.resource_named(name.as_str())?;
-        let (operation, fingerprint) = calls.build_single(at, OperationName::Stop, node).ok()?;
-        let operation = Operation { last_seen: LastSeen::NeedsStop, ..operation };
-        Some(ActionKind::Perform { node: node.clone(), operation, fingerprint })
-    });
-    stops.collect()
 }
 
 /// Finds live migrations back to a node where a stop from an earlier migration is still due. Returns the indices of

@@ -21,7 +21,7 @@ pub enum UnmanagedChange {
     Rules(UnmanagedByRules),
     /// Rules give these parameters now.
     Parameters(crate::ParameterDigests),
-    /// These primitives are about to start or be promoted, so nodes in maintenance mode must probe them.
+    /// These primitives have been dormant, so nodes in maintenance mode must probe them.
     Probe(BTreeSet<ResourceId>),
     /// These primitives are about to get another definition, so they must be probed with the present one.
     Redefine(BTreeSet<ResourceId>),
@@ -156,7 +156,12 @@ impl Cib {
         match change {
             UnmanagedChange::Rules(results) => self.status.by_rules.clone_from(results),
             UnmanagedChange::Parameters(digests) => self.set_parameter_digests(digests),
-            UnmanagedChange::Probe(names) => names.iter().for_each(|it| self.probe_maintenance_nodes(Some(it))),
+            UnmanagedChange::Probe(names) => {
+                for name in names {
+                    self.update_bystanders(name);
+                    self.probe_maintenance_nodes(Some(name));
+                }
+            }
             UnmanagedChange::Redefine(names) => names.iter().for_each(|it| self.probe_before_change(it)),
         }
     }

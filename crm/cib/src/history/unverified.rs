@@ -47,10 +47,12 @@ impl Cib {
         operation: OperationName,
         on: Option<&NodeId>,
     ) -> Option<String> {
-        let everywhere = self.failed_probe(id).filter(|_| match operation {
-            OperationName::Start => self.definitions.instance_limit(id).is_some(),
-            other => other == OperationName::Promote,
-        });
+        // The scheduler orders a start after precautionary stops.
+        let everywhere =
+            self.failed_probes(id).find(|node| !self.needs_precautionary_stop(id, node)).filter(|_| match operation {
+                OperationName::Start => self.definitions.instance_limit(id).is_some(),
+                other => other == OperationName::Promote,
+            });
         let here = on.filter(|node| operation == OperationName::Start && self.is_unverifiable(id, node));
         everywhere.or(here).map(|node| self.describe_unverified_on(id, node))
     }
@@ -66,12 +68,17 @@ impl Cib {
     }
 
     fn describe_unverified_on(&self, id: &ResourceId, node: &NodeId) -> String {
+        if self.needs_precautionary_stop(id, node) {
+            return format!("{id} must first be stopped on {node}, where it may have been started by hand");
+        }
         let doubt = if self.is_unverifiable(id, node) {
             format!("may run with another definition on {node}, where it was unmanaged;")
         } else if self.history(node, id).is_some_and(|it| it.has_weak_check) {
             format!(
                 "may have been started by hand on {node}, where only a successful stop excludes this (`tolerated-failures`);"
             )
+        } else if self.online_incarnation(node).is_none() {
+            format!("may have been started by hand on {node}, which is not online;")
         } else {
             format!("may have been started by hand on {node}, where it cannot be checked; repair its agent or")
         };
@@ -82,9 +89,9 @@ impl Cib {
         )
     }
 
-    fn failed_probe(&self, id: &ResourceId) -> Option<&NodeId> {
-        let mut nodes = self.status.unverified.get(id.base_name())?.iter();
-        nodes.find(|(_, state)| **state >= ProbeState::Failed).map(|(node, _)| node)
+    fn failed_probes(&self, id: &ResourceId) -> impl Iterator<Item = &NodeId> {
+        let nodes = self.status.unverified.get(id.base_name()).into_iter().flat_map(|it| it.iter());
+        nodes.filter(|(_, state)| **state >= ProbeState::Failed).map(|(node, _)| node)
     }
 
     /// Returns `true` if a probe on this node could not verify a service.
@@ -98,7 +105,7 @@ impl Cib {
         for name in self.config.resources.keys() {
             let roles =
                 self.definitions.promotable_clone(name).map(|_| self.select_instances(name, |it| it.has_unknown_role));
-            let Some(node) = self.failed_probe(name).or(roles.iter().flatten().next().map(|it| &it.0)) else {
+            let Some(node) = self.failed_probes(name).next().or(roles.iter().flatten().next().map(|it| &it.0)) else {
                 continue;
             };
             let later = new.1.get(name).unwrap_or(name);
@@ -155,7 +162,9 @@ impl Cib {
 
     /// Marks what `change` has made unmanaged. `before` is the earlier result of [`Cib::unmanaged_places`].
     pub(crate) fn mark_unmanaged(&mut self, change: &CibChange, before: &BTreeSet<(ResourceId, NodeId)>) {
-        for (name, node) in self.unmanaged_places(change).difference(before) {
+        let added = &self.unmanaged_places(change) - before;
+        BTreeSet::from_iter(added.iter().map(|(name, _)| name)).into_iter().for_each(|it| self.update_bystanders(it));
+        for (name, node) in &added {
             // The agent of a new resource may not be installed yet on a node in maintenance mode.
             let is_new =
                 self.status.nodes.histories_of(name.as_str()).next().is_none() && self.is_managed_anywhere(name);
@@ -231,16 +240,17 @@ impl Cib {
         for node in nodes.keys() {
             if self.is_unverifiable(name, node) && self.definitions.instance_limit(name).is_none() {
                 self.set_probe_state(name, node, Some(ProbeState::UnverifiableReplica));
-            } else {
+            } else if !self.may_have_surplus(name, node) {
                 self.mark_verified(name, node);
             }
         }
+        self.update_bystanders(name);
     }
 
     /// Has a service probed where it ran while it was unmanaged, if it has roles or cannot be verified on another node.
     /// A monitor may run too late, and reports only changes.
     pub(crate) fn probe_released(&mut self, id: &ResourceId) {
-        if self.failed_probe(id).is_some() || self.definitions.promotable_clone(id).is_some() {
+        if self.failed_probes(id).next().is_some() || self.definitions.promotable_clone(id).is_some() {
             for (node, id) in self.select_instances(id, |it| it.released && it.activity() == Activity::Active) {
                 self.probe_again(&node, &id);
             }

@@ -14,28 +14,40 @@ impl Cib {
         report.strict_outcome().is_agent_error()
             || (report.name, report.outcome) == (OperationName::Monitor, Outcome::NotRunning)
                 && self.probe_state(&report.resource, node).is_some()
-                && self.history(node, &report.resource).is_some_and(|it| it.has_weak_check)
-                && self.definitions.instance_limit(&report.resource).is_some()
+                && self.history(node, &report.resource).is_some_and(|it| it.has_weak_check && !it.is_bystander)
     }
 
-    /// Returns the precautionary stops that are due. They wait for all probes: a `stop` may disturb a copy on another
-    /// node, for example if it detaches an address.
-    pub fn precautionary_stops(&self) -> impl Iterator<Item = (&ResourceId, &NodeId)> {
-        let all = self.status.unverified.iter().flat_map(|(name, nodes)| nodes.iter().map(move |it| (name, it)));
-        let failed = all.filter(|(_, (_, state))| **state == ProbeState::Failed).map(|(name, (node, _))| (name, node));
-        failed.filter(|(name, node)| {
-            let has_agent = |it: &OperationRecord| it.report.strict_outcome() == Outcome::NotRunning;
-            let is_ready =
-                |it: &History| it.was_not_found() && it.pending.is_empty() && it.records.iter().all(has_agent);
-            let copies = || self.select_instances(name, History::may_run).len();
-            self.history(node, name).is_some_and(is_ready)
-                && self.config.resources.contains_key(*name)
-                && !self.cluster().is_unmanaged(node, name)
-                && self.online_incarnation(node).is_some()
-                && !self.status.nodes[*node].leaving
-                && self.definitions.instance_limit(name).is_none_or(|limit| copies() < limit)
-                && !self.awaits_probes_before_change(name)
-        })
+    /// Returns `true` if a precautionary stop is due. That of a single service waits until no other node has a copy
+    /// that stays: `stop` may disturb it, for example if it detaches an address.
+    pub fn needs_precautionary_stop(&self, id: &ResourceId, node: &NodeId) -> bool {
+        let has_agent = |it: &OperationRecord| it.report.strict_outcome() == Outcome::NotRunning;
+        let can_stop = |node| self.online_incarnation(node).is_some() && !self.cluster().is_unmanaged(node, id);
+        let stays =
+            |(node, _, it): (_, _, &History)| it.may_run() && !(it.activity() == Activity::Doubtful && can_stop(node));
+        self.probe_state(id, node) == Some(ProbeState::Failed)
+            && self.history(node, id).is_some_and(|it| it.was_not_found() && it.records.iter().all(has_agent))
+            && self.config.resources.contains_key(id)
+            && can_stop(node)
+            && !self.status.nodes[node].leaving
+            && (self.definitions.may_run_everywhere(id)
+                || !self.awaits_probes_before_change(id) && !self.status.nodes.histories_of(id.as_str()).any(stays))
+    }
+
+    /// Returns `true` if a clone that runs completely may have a surplus instance on this node, which a stop will end.
+    pub(super) fn may_have_surplus(&self, name: &ResourceId, node: &NodeId) -> bool {
+        let awaits_probe = |it: &History| it.has_weak_check && it.activity() == Activity::Unknown;
+        self.definitions.may_run_everywhere(name)
+            && (self.needs_precautionary_stop(name, node)
+                || self.probe_state(name, node) == Some(ProbeState::Due)
+                    && self.history(node, name).is_some_and(awaits_probe))
+    }
+
+    /// Sets [`History::is_bystander`] of a service: on its unmanaged nodes if it runs completely, and otherwise on none.
+    pub(super) fn update_bystanders(&mut self, name: &ResourceId) {
+        for (node, id) in self.select_instances(name, |it| it.has_weak_check || it.is_bystander) {
+            let is_bystander = self.cluster().is_unmanaged(&node, name) && self.runs_completely(name);
+            self.existing_history(&node, &id).is_bystander = is_bystander;
+        }
     }
 
     /// Handles a failure. Returns `true` if it is that of a precautionary stop, which is not recorded: this would get
@@ -48,6 +60,7 @@ impl Cib {
             history.pending.retain(|order, _| Some(*order) != report.order);
             history.records.retain(|it| it.report.is_probe());
             history.records.iter_mut().for_each(|it| it.report.lacks_program = true);
+            self.verify_complete_service(&report.resource);
         }
         is_excused
     }

@@ -1,12 +1,12 @@
 //! Monitors that may fail without a recovery.
 
 use super::THREE;
-use super::cluster::{Cluster, confirm_stopped, file, move_to, node, node_mode, resource, service};
+use super::cluster::{Cluster, confirm_stopped, file, move_to, node, node_mode, resource, service, target_role};
 use super::remote::far;
 use api::OverrideEdit;
 use api::control::ControlRequest;
 use api::summary::ResourceCondition;
-use config::NodeMode;
+use config::{NodeMode, TargetRole};
 use std::time::Duration;
 
 #[test]
@@ -291,5 +291,59 @@ fn a_failed_precautionary_stop_needs_a_confirmation_and_no_fencing() {
         cluster.change("beta", confirm_stopped("web", place));
         cluster.rest("beta");
         assert!(cluster.fenced.is_empty() && cluster.running.len() == 1, "{}", cluster.last_events(40));
+    }
+}
+
+/// Returns the tables of a group on alpha, in which `web` has a weak check.
+fn group(options: &str) -> String {
+    let members =
+        service("disk") + "prefer.alpha = 9000\n" + &service("app") + &service("web") + "tolerated-failures = 2\n";
+    format!("{members}[groups.all]\nmembers = ['disk', 'web', 'app']\n{options}\n")
+}
+
+#[test]
+fn a_precautionary_stop_keeps_the_order_of_its_group() {
+    let mut cluster = Cluster::idle(THREE, &group(""));
+    cluster.change_file("beta", &group("maintenance = true"));
+    cluster.running = ["disk", "web", "app"].map(|it| (node("gamma"), it.to_owned())).into();
+    cluster.failing.insert("check web on gamma".to_owned());
+    cluster.change_file("beta", &group(""));
+    cluster.rest("beta");
+    let mut stops = cluster.logged("beta", api::event::EventKind::Ordered);
+    stops.retain(|it| it.starts_with("stop") && it.ends_with("gamma"));
+    assert_eq!(stops, ["app", "web", "disk"].map(|it| format!("stop {it} on gamma")), "{}", cluster.last_events(90));
+}
+
+#[test]
+fn only_a_dormant_service_waits_for_a_node_in_maintenance() {
+    for is_dormant in [false, true] {
+        let mut cluster = Cluster::idle(THREE, &group(""));
+        cluster.change("beta", node_mode("gamma", Some(NodeMode::Maintenance)));
+        cluster.hanging.insert("start disk".to_owned());
+        cluster
+            .change("beta", if is_dormant { target_role("web", TargetRole::Stopped) } else { move_to("all", "beta") });
+        cluster.pass(Duration::from_secs(5));
+        cluster.join(&[THREE]);
+        cluster.settle();
+        cluster.request("beta", target_role("web", TargetRole::Started));
+        cluster.pass(Duration::from_secs(5));
+        cluster.hanging.clear();
+        cluster.pass(Duration::from_secs(5));
+        assert_eq!(cluster.place("web").is_none(), is_dormant, "{}", cluster.last_events(60));
+    }
+}
+
+#[test]
+fn a_precautionary_stop_ends_a_surplus_instance() {
+    for limit in ["", "clone-max = 2"] {
+        let clone = service("many") + "tolerated-failures = 2\n[clones.all]\nresource = 'many'\navoid = ['beta']\n";
+        let mut cluster = Cluster::idle(THREE, &format!("{clone}{limit}\n"));
+        let before = cluster.running.clone();
+        cluster.change_file("beta", &format!("{clone}{limit}\nmanaged = false\n"));
+        cluster.running.insert((node("beta"), "many".to_owned()));
+        cluster.failing.insert("check many on beta".to_owned());
+        cluster.change_file("beta", &format!("{clone}{limit}\n"));
+        cluster.rest("beta");
+        assert!(cluster.running == before && cluster.ordered("beta", "stop") == 1, "{}", cluster.last_events(60));
     }
 }

@@ -343,7 +343,11 @@ impl DcState {
         match news {
             ChangeNews::Recorded { node, report } => self.overdue.clear_deadline(node, report),
             ChangeNews::Configured(renames) if !renames.is_empty() => self.overdue.track_orders(member.cib(), now.at),
-            ChangeNews::Unmanaged(UnmanagedChange::Probe(names)) => self.dormant.on_probes(names),
+            ChangeNews::Unmanaged(UnmanagedChange::Probe(names)) => {
+                self.dormant.on_probes(names);
+                // The last plan may have had the same probes.
+                self.spent = None;
+            }
             _ => {}
         }
         let is_awaited = |job| member.cib().durable.roll_outs.values().any(|it| it.jobs.contains(job));

@@ -117,6 +117,14 @@ fn summarize_instance(
     })
 }
 
+/// Returns `true` if a resource that runs has `multiple-active = "block"`, and has failed on another node.
+fn is_blocked_by_failed_copy(cib: &Cib, now: &Facts<'_>, name: &ResourceId, known: &[InstanceHistory<'_>]) -> bool {
+    let blocks = |at: scheduler::index::ResourceIx| now[at].meta.multiple_active == config::MultipleActive::Block;
+    known.iter().any(|(node, id, it)| it.activity() == Activity::Doubtful && cib.cluster().is_managed(node, id))
+        && known.iter().any(|(.., it)| it.activity() == Activity::Active)
+        && now.resource_named(name.as_str()).is_some_and(|at| blocks(at) && now.clone_of(at).is_none())
+}
+
 /// Returns the summary of a primitive, without its relations to others. `known` are all its histories.
 pub(super) fn summarize_resource(
     cib: &Cib,
@@ -157,6 +165,8 @@ pub(super) fn summarize_resource(
             state
         }
         _ if blocked.is_some() => ResourceCondition::Blocked,
+        // No monitor would notice the end of the copy that runs.
+        state if state.is_up() && is_blocked_by_failed_copy(cib, now, name, known) => ResourceCondition::Blocked,
         ResourceCondition::Stopped
             if !(disabled || intended) && cib.awaited_confirmation(name, OperationName::Start, None).is_some() =>
         {

@@ -422,6 +422,10 @@ impl Cib {
         let mut confirmed =
             self.cluster().unmanaged_services(|it| it.last_seen.needs_stop() && it.activity() == Activity::Doubtful);
         confirmed.retain(|(_, id)| resource.is_some() && self.is_stopping(id));
+        if let Some(node) = node.filter(|_| is_stopped) {
+            let ended = wanted.iter().flatten().filter(|id| self.lacks_stop(id, node));
+            confirmed.extend(ended.map(|id| (node.clone(), id.clone())));
+        }
         for (name, status) in self.status.nodes.iter_mut() {
             if node.is_some_and(|node| node != name) {
                 continue;

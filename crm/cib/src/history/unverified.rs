@@ -32,7 +32,8 @@ pub enum ProbeState {
     Due,
     /// Like `Unverifiable`, for a clone that has had its primaries since. Only the start on this node waits.
     UnverifiableReplica,
-    /// The last probe could not run the agent or had a [weak check](super::weak_check), or the node has left without it.
+    /// The last probe could not run the agent or had a [weak check](super::weak_check), or the node has left
+    /// without it.
     Failed,
     /// The definition has changed while the state was unknown. Only a probe that finds the service counts.
     Unverifiable,
@@ -59,8 +60,9 @@ impl Cib {
 
     /// Describes where people may have started a service that the cluster cannot check, with the remedy.
     pub fn describe_unverified(&self, id: &ResourceId) -> Option<String> {
-        let mut nodes = self.status.unverified.get(id.base_name())?.iter();
-        nodes.find(|(_, state)| **state > ProbeState::Due).map(|(node, _)| self.describe_unverified_on(id, node))
+        let nodes = self.status.unverified.get(id.base_name())?.iter().filter(|(_, state)| **state > ProbeState::Due);
+        let (node, _) = nodes.min_by_key(|(node, _)| self.needs_precautionary_stop(id, node))?;
+        Some(self.describe_unverified_on(id, node))
     }
 
     pub(super) fn is_unverifiable(&self, id: &ResourceId, node: &NodeId) -> bool {
@@ -68,9 +70,6 @@ impl Cib {
     }
 
     fn describe_unverified_on(&self, id: &ResourceId, node: &NodeId) -> String {
-        if self.needs_precautionary_stop(id, node) {
-            return format!("{id} must first be stopped on {node}, where it may have been started by hand");
-        }
         let doubt = if self.is_unverifiable(id, node) {
             format!("may run with another definition on {node}, where it was unmanaged;")
         } else if self.history(node, id).is_some_and(|it| it.has_weak_check) {
@@ -325,7 +324,7 @@ impl Cib {
     /// Refuses a confirmation that would have no effect.
     pub(super) fn check_confirmation(&self, resource: &ResourceId, node: &NodeId) -> Result<(), RefusedChange> {
         let mut waiting = self.definitions.primitives(resource);
-        waiting.retain(|it| self.probe_state(it, node) > Some(ProbeState::Due));
+        waiting.retain(|it| self.probe_state(it, node) > Some(ProbeState::Due) || self.lacks_stop(it, node));
         let (what, hint) = if waiting.is_empty() {
             (format!("{resource} waits for no confirmation on {node}"), "to see what it needs: paceline status")
         } else if !waiting.iter().any(|it| self.accepts_confirmation(it)) {

@@ -42,12 +42,21 @@ impl Cib {
                     && self.history(node, name).is_some_and(awaits_probe))
     }
 
-    /// Sets [`History::is_bystander`] of a service: on its unmanaged nodes if it runs completely, and otherwise on none.
+    /// Sets [`History::is_bystander`]: on the unmanaged nodes if a service runs completely, and otherwise on none.
     pub(super) fn update_bystanders(&mut self, name: &ResourceId) {
         for (node, id) in self.select_instances(name, |it| it.has_weak_check || it.is_bystander) {
             let is_bystander = self.cluster().is_unmanaged(&node, name) && self.runs_completely(name);
             self.existing_history(&node, &id).is_bystander = is_bystander;
         }
+    }
+
+    /// Returns `true` if a weak check has failed where the service ran, and no stop has followed, as with
+    /// `multiple-active = "block"`. No probe can end this state, so an operator can confirm the stop.
+    pub(super) fn lacks_stop(&self, id: &ResourceId, node: &NodeId) -> bool {
+        let has_failed =
+            |it: &OperationRecord| it.report.name == OperationName::Monitor && it.activity() == Activity::Doubtful;
+        let history = self.history(node, id).filter(|it| it.has_weak_check && it.pending.is_empty());
+        history.and_then(History::last_record).is_some_and(has_failed) && self.online_incarnation(node).is_some()
     }
 
     /// Handles a failure. Returns `true` if it is that of a precautionary stop, which is not recorded: this would get

@@ -274,6 +274,7 @@ fn no_precautionary_stop_disturbs_a_copy_that_runs_or_a_node_in_maintenance() {
         cluster.pass(Duration::from_secs(20));
     }
     assert!(!cluster.calls.contains_key("stop web"), "{}", cluster.last_events(40));
+    assert!(!cluster.nodes["beta"].cib().needs_precautionary_stop(&resource("web"), &node("gamma")));
     cluster.running.clear();
     for request in [cleanup(None), node_mode("alpha", None)] {
         cluster.change("beta", request);
@@ -346,4 +347,33 @@ fn a_precautionary_stop_ends_a_surplus_instance() {
         cluster.rest("beta");
         assert!(cluster.running == before && cluster.ordered("beta", "stop") == 1, "{}", cluster.last_events(60));
     }
+}
+
+#[test]
+fn a_confirmation_ends_the_block_after_a_move_by_hand() {
+    let options = "tolerated-failures = 30\nmultiple-active = 'block'";
+    let mut cluster = failing_on("alpha", options);
+    cluster.change_file("beta", &tables(&format!("{options}\nmaintenance = true")));
+    cluster.running = [(node("beta"), "web".to_owned())].into();
+    cluster.change_file("beta", &tables(options));
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(cluster.summary("beta").resources[0].state, ResourceCondition::Blocked);
+    cluster.change("beta", confirm_stopped("web", "alpha"));
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(cluster.summary("beta").resources[0].state, ResourceCondition::Started);
+}
+
+#[test]
+fn one_confirmation_for_the_node_in_maintenance_starts_a_group() {
+    let mut cluster = Cluster::idle(THREE, &group(""));
+    cluster.change("beta", node_mode("gamma", Some(NodeMode::Maintenance)));
+    cluster.change_file("beta", &group("managed = false"));
+    cluster.running.remove(&(node("alpha"), "web".to_owned()));
+    cluster.change_file("beta", &group(""));
+    cluster.pass(Duration::from_secs(5));
+    let web = cluster.summary("beta").resources.into_iter().find(|it| it.name.as_str() == "web").unwrap();
+    assert!(web.note.as_ref().is_some_and(|it| it.contains("--on gamma --confirm-stopped")), "{web:?}");
+    cluster.change("beta", confirm_stopped("web", "gamma"));
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(cluster.running.len(), 3, "{}", cluster.last_events(60));
 }

@@ -183,11 +183,14 @@ fn lasting_wait(moved: &Situation<'_>, schedule: &Schedule, name: &ResourceId, n
         let is_arrival = it.name.brings_up() || it.name == OperationName::Promote;
         is_arrival && it.node == *node && it.resource.base_name() == name.as_str()
     });
-    if arrives || is_on(moved.cib, name, node) {
+    let histories = moved.cib.status.nodes.online().flat_map(|(_, it)| &it.resources);
+    let pending = Vec::from_iter(histories.filter(|(_, it)| !it.pending.is_empty()).map(|(id, _)| id));
+    // A new resource waits only until the removed ones have stopped.
+    let is_new = moved.cib.history(node, name).is_none() && pending.iter().any(|it| moved.cib.is_stopping(it));
+    if arrives || is_new || is_on(moved.cib, name, node) {
         return None;
     }
-    let mut histories = moved.cib.status.nodes.online().flat_map(|(_, it)| it.resources.values());
-    let is_idle = histories.all(|it| it.pending.is_empty()) && schedule.held.is_empty();
+    let is_idle = pending.is_empty() && schedule.held.is_empty();
     let stay = schedule.staying.get(name).filter(|_| !schedule.held_resources.contains(name)).map(|it| &it.because);
     schedule.wait_reasons.get(name).or(stay).cloned().or_else(|| {
         // The explanation of a clone may concern another instance.

@@ -156,6 +156,12 @@ impl Definitions {
         !self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.requires).iter().all(less)
     }
 
+    /// Returns `true` if a resource may have `multiple-active = "block"`.
+    pub(crate) fn may_block_copies(&self, resource: &ResourceId) -> bool {
+        let policies = self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.multiple_active);
+        policies.contains(&Some(config::MultipleActive::Block))
+    }
+
     /// Returns `true` if live migration may be enabled for a resource.
     pub(crate) fn may_migrate(&self, resource: &ResourceId) -> bool {
         !matches!(self.resources.get(resource.base_name()), Some(AgentRef::Command(_) | AgentRef::Service(_)))

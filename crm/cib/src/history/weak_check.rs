@@ -18,7 +18,8 @@ impl Cib {
     }
 
     /// Returns `true` if a precautionary stop is due. That of a single service waits until no other node has a copy
-    /// that stays: `stop` may disturb it, for example if it detaches an address.
+    /// that stays: `stop` may disturb it, for example if it detaches an address. With `multiple-active = "block"`,
+    /// the scheduler would block the service instead.
     pub fn needs_precautionary_stop(&self, id: &ResourceId, node: &NodeId) -> bool {
         let has_agent = |it: &OperationRecord| it.report.strict_outcome() == Outcome::NotRunning;
         let can_stop = |node| self.online_incarnation(node).is_some() && !self.cluster().is_unmanaged(node, id);
@@ -30,7 +31,9 @@ impl Cib {
             && can_stop(node)
             && !self.status.nodes[node].leaving
             && (self.definitions.may_run_everywhere(id)
-                || !self.awaits_probes_before_change(id) && !self.status.nodes.histories_of(id.as_str()).any(stays))
+                || !self.definitions.may_block_copies(id)
+                    && !self.awaits_probes_before_change(id)
+                    && !self.status.nodes.histories_of(id.as_str()).any(stays))
     }
 
     /// Returns `true` if a clone that runs completely may have a surplus instance on this node, which a stop will end.

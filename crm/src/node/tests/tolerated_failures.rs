@@ -377,3 +377,21 @@ fn one_confirmation_for_the_node_in_maintenance_starts_a_group() {
     cluster.pass(Duration::from_secs(5));
     assert_eq!(cluster.running.len(), 3, "{}", cluster.last_events(60));
 }
+
+#[test]
+fn a_service_that_blocks_copies_asks_for_each_confirmation() {
+    let web = service("web") + "tolerated-failures = 2\nmultiple-active = 'block'\nprefer.alpha = 9\n";
+    let mut cluster = Cluster::idle(THREE, &web);
+    cluster.change_file("beta", &(web.clone() + "maintenance = true\n"));
+    cluster.running.clear();
+    cluster.change_file("beta", &web);
+    for name in ["beta", "gamma"] {
+        cluster.pass(Duration::from_secs(5));
+        let note = cluster.summary("beta").resources.remove(0).note.unwrap_or_default();
+        assert!(note.ends_with(&format!("--on {name} --confirm-stopped")), "{note}");
+        assert!(cluster.calls.contains_key("stop web on alpha"));
+        cluster.change("beta", confirm_stopped("web", name));
+    }
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(cluster.running.len(), 1, "{}", cluster.last_events(40));
+}

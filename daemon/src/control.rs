@@ -187,7 +187,7 @@ async fn refuse_request(
     caller: &Caller,
     access: &watch::Receiver<Access>,
 ) -> io::Result<Response<ReplyBody>> {
-    let request = read_request(request, MAX_SMALL_REQUEST).await.unwrap_or(ControlRequest::Status);
+    let request = read_request(request, MAX_SMALL_REQUEST, false).await.unwrap_or(ControlRequest::Status);
     // Without a refusal, the user has a role by now. It applies to the next connection.
     let refusal = caller.check_request(&access.borrow(), &request).ok_or(io::ErrorKind::ConnectionReset)?;
     refuse(refusal)
@@ -231,9 +231,10 @@ impl Session {
     }
 
     async fn reply(self: Arc<Session>, request: Request<Incoming>) -> io::Result<Response<ReplyBody>> {
-        let limit = if self.caller.is_admin(&self.access.borrow()) { MAX_REQUEST } else { MAX_USER_REQUEST };
+        let is_admin = self.caller.is_admin(&self.access.borrow());
+        let limit = if is_admin { MAX_REQUEST } else { MAX_USER_REQUEST };
         let claim = request.headers().get(CLAIM_HEADER).map(|it| ClientClaim::from_header(it.as_bytes()));
-        let request = match read_request(request, limit).await {
+        let request = match read_request(request, limit, is_admin).await {
             Ok(request) => request,
             Err(refusal) => return refuse(refusal),
         };
@@ -337,7 +338,11 @@ fn refuse(refusal: ControlResponse) -> io::Result<Response<ReplyBody>> {
 }
 
 /// Reads a request of up to `limit` bytes, or returns the refusal if it is invalid.
-async fn read_request(request: Request<Incoming>, limit: usize) -> Result<ControlRequest, ControlResponse> {
+async fn read_request(
+    request: Request<Incoming>,
+    limit: usize,
+    is_admin: bool,
+) -> Result<ControlRequest, ControlResponse> {
     let (head, body) = request.into_parts();
     let body = Limited::new(body, limit).collect().await;
     let body = body.map_err(|error| invalid_request(&format!("{error}; the limit is {limit} bytes")))?.to_bytes();
@@ -345,10 +350,10 @@ async fn read_request(request: Request<Incoming>, limit: usize) -> Result<Contro
     let parse = move || ControlRequest::from_http(uri.path(), uri.query().unwrap_or_default(), &body);
     let request = if is_small {
         parse()
-    } else if limit <= MAX_USER_REQUEST {
-        run_for_user(parse).await
-    } else {
+    } else if is_admin {
         spawn_blocking(parse).await.expect("a panic ends the daemon")
+    } else {
+        run_for_user(parse).await
     };
     let mut request = request.map_err(|api::RefusedChange { kind, message, hint }| ControlResponse::Refused {
         kind,

@@ -462,7 +462,9 @@ impl Cib {
         self.durable.revision = self.durable.revision.next();
         self.create_version(context);
         self.drop_removed_jobs();
+        let probes = self.probes_after_change(&config);
         let (before, renames) = self.replace_config(text.to_owned(), config);
+        self.probe_after_change(probes, &renames);
         self.set_roll(roll);
         self.record_removals(&before);
         self.sync_nodes();

@@ -1,6 +1,7 @@
 //! Operations of resources, and what follows from their results.
 
 pub(crate) mod blocked_stop;
+pub(crate) mod former_definition;
 pub(crate) mod last_probes;
 pub(crate) mod manual_operation;
 pub(crate) mod migration;

@@ -221,13 +221,13 @@ pub struct History {
     /// `true` from a change of a service that runs unmanaged, until a result shows it stopped or unchanged.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_redefined: bool,
-    /// `true` until the result of a probe whose definition may not work: it is about to be replaced, or its roll-out
-    /// has failed. A failure of this probe causes no stop.
+    /// `true` until the result of a probe whose definition may not work: it is new or about to be replaced, or its
+    /// roll-out has failed. A failure of this probe causes no stop.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_tentative_probe: bool,
-    /// Former definition of a service that an operator has declared to run with the new one, until probes show this.
+    /// Definition of an earlier cluster file, until probes show whether the service still runs with it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub before_adoption: Option<Box<Definition>>,
+    pub former_definition: Option<Box<Definition>>,
     /// `true` if a failed instance may be promoted: its probe has failed, or it was unmanaged. This ends with a
     /// result that shows its role, or when the cluster has its primaries on other nodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

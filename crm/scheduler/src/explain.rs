@@ -141,8 +141,11 @@ pub struct NodeEvaluation {
     pub unusable: Option<Obstacle>,
     /// `true` if the resource is assigned to this node.
     pub chosen: bool,
-    /// `true` if the resource is known to run there now.
+    /// `true` if the resource runs there now, or may run.
     pub runs: bool,
+    /// `true` if the resource has failed there, so it may have ended.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_failed: bool,
     /// `true` if the resource is assigned to this node, but cannot start or stay there because of an order.
     pub held: bool,
     /// Reasons for the score, in order of evaluation.
@@ -338,6 +341,7 @@ impl Explainer<'_, '_> {
             unusable: self.node_obstacle(node),
             chosen: self.assignment.node(resource) == Some(node),
             runs: self.facts[resource].on.contains(&node),
+            has_failed: self.facts[resource].failed_on.contains(&node),
             held: self.assignment.node(resource) == Some(node) && self.is_start_blocked(resource),
             spoke: self.score_reasons(resource, node),
             promotion: self.evaluate_promotion(resource, node),

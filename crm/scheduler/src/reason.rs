@@ -104,7 +104,7 @@ pub enum Reason {
         /// Operation that reported it.
         operation: OperationName,
     },
-    /// The resource runs on several nodes.
+    /// The resource runs, or has failed without a stop, on several nodes.
     SeveralActive,
     /// A probe has failed on a node in maintenance mode, where no stop can follow.
     FailedInMaintenance {

@@ -118,6 +118,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         };
         let interval = (action.interval_ms > 0).then(|| Duration::from_millis(action.interval_ms));
         let expect = Outcome::from_code(action.expected.exit_code());
+        let has_weak_check = self.situation.cib.definitions.has_weak_check(&recorded);
         let mut operation = Operation {
             resource: recorded,
             agent: definition.agent,
@@ -128,7 +129,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             node: node.clone(),
             expect,
             is_recovery: false,
-            tolerated_failures: resource.meta.tolerated_failures,
+            tolerated_failures: resource.meta.tolerated_failures.or(has_weak_check.then_some(0)),
             last_seen: LastSeen::Stopped,
             meta: self.notices.agent_metadata(self.facts, at, action),
         };

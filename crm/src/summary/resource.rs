@@ -52,7 +52,8 @@ impl<'a> KnownInstance<'a> {
 
     /// Returns `true` if the resource runs on the node, or may run there.
     fn is_active(&self) -> bool {
-        matches!(self.activity, Activity::Active | Activity::Doubtful) || self.is_being_probed()
+        matches!(self.activity, Activity::Active | Activity::Doubtful)
+            || self.is_being_probed() && !self.history.awaits_former_probe()
     }
 
     /// Returns `true` if the resource may run on the node, and a new probe is due.

@@ -274,6 +274,7 @@ impl Cib {
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.get_or_default(&report.resource);
+        let was_absent = !history.may_run() || history.awaits_former_probe();
         let (replacement, received) = (history.excuse_tentative_probe(report), report);
         let report = &history.doubt_result(replacement.as_ref().unwrap_or(received).clone());
         let has_ended = |it: &History| match report.outcome {
@@ -285,7 +286,7 @@ impl Cib {
             self.probe_maintenance_nodes(Some(&report.resource));
         }
         let has_arrived = |it: &History| match report.outcome {
-            Outcome::Ok => !it.may_run() && !self.definitions.may_run_everywhere(&report.resource),
+            Outcome::Ok => was_absent && !self.definitions.may_run_everywhere(&report.resource),
             Outcome::Promoted => !it.is_promoted(),
             _ => false,
         };
@@ -360,7 +361,7 @@ impl Cib {
             self.status.nodes.doubt_pending_orders(&report.resource, node);
         }
         self.status.nodes.drop_ended_migrations(&report.resource);
-        if report.is_probe() && self.check_adoption(node, report) {
+        if report.is_probe() && self.check_former_definition(node, report) {
             return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
         }
         if may_be_outdated && self.history(node, &report.resource).is_some_and(|it| it.activity() == Activity::Inactive)

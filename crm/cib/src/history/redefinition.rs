@@ -4,9 +4,10 @@
 //! before the cluster file changes. Where that gives no answer, no later probe can: see [`ProbeState::Unverifiable`].
 //! The same holds if a rule changes the parameters, because no probe can precede that.
 //!
-//! A change that ends the probes on a node, such as `discovery = "never"`, hides a copy in the same way.
+//! A change that ends the probes on a node, such as `discovery = "never"`, hides a copy in the same way. So does one
+//! after which a [weak check](super::weak_check) is trusted.
 
-use crate::{Activity, Cib, Definition, Definitions, History, LastProbes, NodeState, ProbeState};
+use crate::{Activity, Cib, Definitions, History, LastProbes, NodeState, ProbeState};
 use config::{Config, NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use std::cell::LazyCell;
@@ -25,6 +26,7 @@ impl Cib {
         let hides_copy = |name: &ResourceId, node: &NodeId| {
             let (file, later) = (&new.0, new.1.get(name).unwrap_or(name));
             !file.is_probed(later, node)
+                || self.definitions.has_weak_check(name) && !file.has_weak_check(later)
                 || file.may_skip_probe(later, node) && !self.definitions.may_skip_probe(name, node)
         };
         let is_changed = |name: &&ResourceId| {
@@ -59,7 +61,13 @@ impl Cib {
     pub(crate) fn mark_redefined(&mut self, next: &Arc<Config>) {
         for name in &self.unverified_changes(next) {
             for node in &self.nodes_to_probe(name) {
-                self.redefine(name, node, self.may_hide_copy(name, node));
+                // No probe can follow the change there.
+                let becomes_arbiter = next.nodes.get(node).is_some_and(config::Node::is_vote_only);
+                self.redefine(
+                    name,
+                    node,
+                    self.may_hide_copy(name, node) || becomes_arbiter && self.trusts_probe(name, node),
+                );
             }
             self.status.parameter_digests.remove(name);
         }
@@ -75,49 +83,6 @@ impl Cib {
                 }
             }
         }
-    }
-
-    /// Forgets with which definition an unmanaged instance was started: an operator declares that it runs as the
-    /// cluster file says. [`Cib::check_adoption`] follows.
-    pub(super) fn adopt(&mut self, node: &NodeId, id: &ResourceId) {
-        let agent = self.definitions.resources.get(id.base_name()).cloned();
-        self.notice_redefinition(node, id);
-        let was_unverifiable = self.is_unverifiable(id, node);
-        let history = self.existing_history(node, id);
-        // Only the daemon can start a changed program or container.
-        let is_adoptable = |it: &mut Definition| !it.agent.is_inline() || agent.as_ref() == Some(&it.agent);
-        // The result of a pending probe needs the definition that it has used.
-        let awaits_probe = history.pending.values().any(|it| it.key.interval.is_none());
-        if !awaits_probe
-            && let Some(former) = history.started.take_if(is_adoptable)
-            && std::mem::take(&mut history.is_redefined)
-        {
-            history.pending.values_mut().for_each(|it| it.is_outdated = true);
-            if !was_unverifiable {
-                history.before_adoption = Some(Box::new(former));
-            }
-            self.mark_unverified(id, node, ProbeState::Unverifiable);
-        }
-    }
-
-    /// Handles a recorded probe. If it has not found an adopted instance, this may still run as before. Returns `true`
-    /// if a probe with that definition is due now.
-    pub(super) fn check_adoption(&mut self, node: &NodeId, report: &ActionReport) -> bool {
-        let history = self.existing_history(node, &report.resource);
-        let Some(former) = history.before_adoption.take().filter(|_| history.activity() == Activity::Inactive) else {
-            return false;
-        };
-        if history.started.as_ref() != Some(&former) {
-            (history.started, history.runs_since) = (Some(Definition::clone(&former)), history.last_call());
-            history.before_adoption = Some(former);
-            history.records.clear();
-            return true;
-        }
-        // The instances of a unique clone share one entry, which this result cannot clear.
-        if !self.is_inconclusive(node, report) && self.config.resources.contains_key(&report.resource) {
-            self.mark_verified(&report.resource, node);
-        }
-        false
     }
 
     /// Handles a recorded result. After a failed roll-out, probes use the old definition, but people may have started
@@ -167,9 +132,7 @@ impl Cib {
             self.verify_complete_service(name);
         }
         for (on, id) in self.select_instances(name, |it| it.may_run() || !it.pending.is_empty()) {
-            let history = self.existing_history(&on, &id);
-            history.is_redefined |= on == *node;
-            history.before_adoption = None;
+            self.existing_history(&on, &id).is_redefined |= on == *node;
         }
     }
 
@@ -179,7 +142,7 @@ impl Cib {
         let hides =
             |(_, it): (_, &History)| (it.is_redefined || it.runs_since == 0) && it.activity() == Activity::Doubtful;
         match (self.probe_state(name, node), self.status.nodes[node].state) {
-            (Some(ProbeState::Failed), _) => true,
+            (Some(ProbeState::Failed | ProbeState::FormerDue), _) => true,
             (Some(ProbeState::Confirmed), _) | (_, NodeState::Offline) => false,
             (_, NodeState::Unseen | NodeState::Lost { .. }) => true,
             _ => self.lacks_probe_result(name, node) || self.status.nodes.instances(name, node).any(hides),
@@ -197,11 +160,18 @@ impl Cib {
     }
 
     /// Like [`Cib::unverified_nodes`], without those on which a rule prevents the probe of a stopped service.
-    fn nodes_to_probe(&self, name: &ResourceId) -> BTreeSet<NodeId> {
+    pub(super) fn nodes_to_probe(&self, name: &ResourceId) -> BTreeSet<NodeId> {
         let (mut nodes, digests) = (self.unverified_nodes(name), self.status.parameter_digests.get(name));
         let may_run = |node: &NodeId| self.status.nodes.instances(name, node).any(|(_, it)| it.may_run());
         nodes.retain(|node| digests.and_then(|it| it.get(node)) != Some(&None) || may_run(node));
         nodes
+    }
+
+    /// Returns `true` if a probe before a change is all that excludes a copy on this node.
+    pub(super) fn trusts_probe(&self, name: &ResourceId, node: &NodeId) -> bool {
+        self.probe_state(name, node).is_none_or(|it| it == ProbeState::Due)
+            && self.accepts_probes(node)
+            && !self.may_hide_copy(name, node)
     }
 
     fn accepts_probes(&self, node: &NodeId) -> bool {
@@ -214,9 +184,7 @@ impl History {
     /// work. The old release may be uninstalled, so the stop after a recorded failure would get the node fenced.
     pub(super) fn excuse_tentative_probe(&self, report: &ActionReport) -> Option<ActionReport> {
         let has_failed = super::record::is_failure(report) || report.outcome.is_agent_error();
-        let is_tentative = self.has_tentative_probe && !self.may_run()
-            || self.before_adoption.as_deref().is_some_and(|it| self.started.as_ref() == Some(it))
-                && self.last_seen.is_stopped();
+        let is_tentative = self.has_tentative_probe && !self.may_run() || self.awaits_former_probe();
         (is_tentative && report.is_probe() && has_failed && report.outcome != Outcome::FailedPromoted)
             .then(|| ActionReport { outcome: Outcome::NotRunning, lacks_program: true, ..report.clone() })
     }

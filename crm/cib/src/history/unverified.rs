@@ -35,6 +35,8 @@ pub enum ProbeState {
     /// The last probe could not run the agent or had a [weak check](super::weak_check), or the node has left
     /// without it.
     Failed,
+    /// A probe with the [former definition](super::former_definition) is due.
+    FormerDue,
     /// The definition has changed while the state was unknown. Only a probe that finds the service counts.
     Unverifiable,
 }
@@ -54,7 +56,10 @@ impl Cib {
                 OperationName::Start => self.definitions.instance_limit(id).is_some(),
                 other => other == OperationName::Promote,
             });
-        let here = on.filter(|node| operation == OperationName::Start && self.is_unverifiable(id, node));
+        let here = on.filter(|node| {
+            operation == OperationName::Start
+                && (self.is_unverifiable(id, node) || self.probe_state(id, node) == Some(ProbeState::FormerDue))
+        });
         everywhere.or(here).map(|node| self.describe_unverified_on(id, node))
     }
 
@@ -70,8 +75,11 @@ impl Cib {
     }
 
     fn describe_unverified_on(&self, id: &ResourceId, node: &NodeId) -> String {
+        if self.probe_state(id, node) == Some(ProbeState::FormerDue) && self.online_incarnation(node).is_some() {
+            return format!("{id} is being probed on {node}, where it may run with its former definition");
+        }
         let doubt = if self.is_unverifiable(id, node) {
-            format!("may run with another definition on {node}, where it was unmanaged;")
+            format!("was unmanaged on {node}, and a change since then can hide it from probes;")
         } else if self.history(node, id).is_some_and(|it| it.has_weak_check) {
             format!(
                 "may have been started by hand on {node}, where only a successful stop excludes this (`tolerated-failures`);"
@@ -115,6 +123,7 @@ impl Cib {
                         "first manage it, make sure that it is stopped there, and run: paceline resource cleanup {name} \
                          --on {node} --confirm-stopped"
                     ),
+                    Some(ProbeState::FormerDue) => "try again when its probe has ended: paceline wait".to_owned(),
                     _ => format!("fence {node}, or repair its agent and run: paceline resource cleanup {name}"),
                 };
                 return Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)));
@@ -175,9 +184,13 @@ impl Cib {
 
     /// Raises the state of an instance's resource on a node, if the resource is probed there.
     pub(super) fn mark_unverified(&mut self, id: &ResourceId, node: &NodeId, state: ProbeState) {
-        if let Ok(name) = &ResourceId::new(id.base_name())
-            && self.definitions.is_probed(name, node)
-        {
+        if self.definitions.is_probed(id, node) {
+            self.raise_probe_state(id, node, state);
+        }
+    }
+
+    pub(super) fn raise_probe_state(&mut self, id: &ResourceId, node: &NodeId, state: ProbeState) {
+        if let Ok(name) = &ResourceId::new(id.base_name()) {
             let state = if self.is_unverifiable(name, node) { ProbeState::Unverifiable } else { state };
             self.set_probe_state(name, node, self.probe_state(name, node).max(Some(state)));
         }
@@ -220,11 +233,21 @@ impl Cib {
         let Ok(name) = &ResourceId::new(id.base_name()) else { return };
         let is_configured = self.config.resources.contains_key(name);
         let is_found = report.is_probe() && report.outcome.is_running();
+        if self.probe_state(name, node) == Some(ProbeState::FormerDue) {
+            if self.has_former_definition(name, node) {
+                return;
+            }
+            self.raise_probe_state(name, node, ProbeState::Unverifiable);
+        }
         if !is_inconclusive && is_configured && (is_found || !self.is_unverifiable(name, node)) {
             self.mark_verified(name, node);
+        } else if is_found && self.is_unverifiable(name, node) {
+            self.set_probe_state(name, node, Some(ProbeState::Due));
         } else if is_inconclusive && report.is_probe() && self.probe_state(name, node) >= Some(ProbeState::Due) {
             if !self.is_unverifiable(name, node) {
-                self.set_probe_state(name, node, Some(ProbeState::Failed));
+                // A removed resource may return with another definition.
+                let state = if is_configured { ProbeState::Failed } else { ProbeState::Unverifiable };
+                self.set_probe_state(name, node, Some(state));
             }
             self.probe_released(name);
         }
@@ -236,7 +259,7 @@ impl Cib {
     pub(super) fn verify_complete_service(&mut self, name: &ResourceId) {
         let is_complete = || self.config.resources.contains_key(name) && self.runs_completely(name);
         let Some(nodes) = self.status.unverified.get(name).filter(|_| is_complete()).cloned() else { return };
-        for node in nodes.keys() {
+        for (node, _) in nodes.iter().filter(|(_, state)| **state != ProbeState::FormerDue) {
             if self.is_unverifiable(name, node) && self.definitions.instance_limit(name).is_none() {
                 self.set_probe_state(name, node, Some(ProbeState::UnverifiableReplica));
             } else if !self.may_have_surplus(name, node) {

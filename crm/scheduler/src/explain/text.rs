@@ -67,6 +67,7 @@ impl fmt::Display for NodeEvaluation {
             (true, true, _) => "  <- stays here",
             (true, false, _) => "  <- will run here",
             (false, true, Some(_)) => "  <- last known here",
+            (false, true, None) if self.has_failed => "  <- may still run here",
             (false, true, None) => "  <- runs here now",
             (false, false, _) => "",
         };

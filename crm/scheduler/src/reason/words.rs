@@ -98,7 +98,7 @@ impl fmt::Display for Reason {
             Reason::AgentChanged => "its agent was changed",
             Reason::Failed => "it failed",
             Reason::FailureExpired => "its failure expired (failure-timeout)",
-            Reason::SeveralActive => "it runs on several nodes",
+            Reason::SeveralActive => "it may be running on several nodes",
             Reason::MigrationLeft => "an interrupted migration left it there",
             Reason::MigrationInterrupted => "its live migration was interrupted",
             Reason::MigrationCutOff => "a node was lost during its migration",

@@ -20,6 +20,8 @@ enum Step {
     StopByHand,
     /// An operator stops the service, and starts it on this host as the cluster file defines it.
     MoveByHand(&'static str),
+    /// Like `MoveByHand`, between the probes of the next change and that change.
+    MoveDuringChange(&'static str),
     Change,
     Manage,
     ChangeAndManage,
@@ -51,6 +53,8 @@ struct Scenario {
     parameter: u32,
     /// `true` for maintenance mode, which ends the monitors; `false` for `managed = false`.
     uses_maintenance: bool,
+    /// Copy of [`MoveDuringChange`], until it runs.
+    late_copy: Option<(config::NodeId, String)>,
 }
 
 impl Scenario {
@@ -60,13 +64,19 @@ impl Scenario {
     }
 
     fn with(name: &'static str, rest: &'static str, uses_maintenance: bool, steps: &[Step]) -> Scenario {
-        let mut it =
-            Scenario { name, rest, cluster: Cluster::new(THREE, &file(THREE, &far())), parameter: 0, uses_maintenance };
+        let mut it = Scenario {
+            name,
+            rest,
+            cluster: Cluster::new(THREE, &file(THREE, &far())),
+            parameter: 0,
+            uses_maintenance,
+            late_copy: None,
+        };
         it.cluster.boot_remote("far");
         it.cluster.join(&[THREE]);
         it.cluster.pass(Duration::from_secs(30));
         [true, false].into_iter().for_each(|is_managed| it.apply_file(is_managed));
-        assert_eq!(it.copies()[0], format!("{name}--web0 on alpha"));
+        assert_eq!(it.copies()[0].replace(":0", ""), format!("{name}--web0 on alpha"));
         steps.iter().for_each(|step| it.take(*step));
         it
     }
@@ -85,7 +95,14 @@ impl Scenario {
     }
 
     fn request(&mut self, host: &str, request: ControlRequest) {
+        let slow = self.late_copy.take().map(|copy| (copy, "check web on beta".to_owned()));
+        self.cluster.hanging.extend(slow.clone().map(|(_, call)| call));
         self.cluster.request(host, request);
+        if let Some((copy, call)) = slow {
+            self.cluster.pass_with_losses(Duration::from_secs(1));
+            self.cluster.running = [copy].into();
+            self.cluster.hanging.remove(&call);
+        }
         self.cluster.settle();
         self.cluster.pass_with_losses(Duration::from_secs(6));
     }
@@ -95,6 +112,7 @@ impl Scenario {
         match step {
             StopByHand => self.cluster.running.clear(),
             MoveByHand(host) => self.cluster.running = [(node(host), format!("web--web{}", self.parameter))].into(),
+            MoveDuringChange(host) => self.late_copy = Some((node(host), format!("web--web{}", self.parameter))),
             Change | ChangeAndManage => {}
             Manage => self.apply_file(true),
             Break(host, code) => drop(self.cluster.answers.insert(format!("check {} on {host}", self.name), code)),
@@ -155,6 +173,52 @@ fn a_copy_that_was_started_by_hand_restarts_with_the_last_parameters() {
 }
 
 #[test]
+fn a_copy_is_found_that_starts_between_a_probe_and_the_change() {
+    for (host, uses_maintenance) in ["gamma", "far"].into_iter().flat_map(|it| [(it, false), (it, true)]) {
+        for change in [Change, ChangeAndManage, Replace] {
+            let it = Scenario::after(uses_maintenance, &[MoveDuringChange(host), change, Manage]);
+            assert_eq!(it.copies(), ["web--web1 on alpha"], "{host}, {change:?}\n{}", it.cluster.last_events(60));
+        }
+        let it = Scenario::after(true, &[MoveDuringChange(host), RenameAndChange, Manage]);
+        assert_eq!(it.copies().len(), 1);
+
+        let mut it = Scenario::after(uses_maintenance, &[MoveDuringChange(host)]);
+        it.rest =
+            format!("[[location]]\nresource = 'web'\nnode = '{host}'\nscore = 'never'\ndiscovery = 'never'").leak();
+        it.take(Manage);
+        assert_eq!(it.copies(), ["web--web0 on alpha"], "{host}\n{}", it.cluster.last_events(60));
+
+        // The last probe had the definition of the first start.
+        for change in [Change, Replace] {
+            let it = Scenario::after(uses_maintenance, &[Change, MoveDuringChange("alpha"), change, Manage]);
+            assert_eq!(it.copies().len(), 1);
+        }
+    }
+}
+
+#[test]
+fn a_start_needs_a_confirmation_if_the_probe_after_a_change_fails_or_is_lost() {
+    for fault in [Break("gamma", 1), Break("gamma", 5), RestartMembers] {
+        let mut it = Scenario::after(true, &[Hang("beta")]);
+        it.parameter = 1;
+        it.cluster.request("beta", apply(&it.cluster.disks[&node("beta")].text.replace("file = 0", "file = 1")));
+        it.cluster.pass(Duration::from_secs(1));
+        it.cluster.hanging = ["check web on gamma".to_owned()].into();
+        it.take(StopByHand);
+        assert_eq!(it.cluster.summary("beta").resources[0].nodes, [node("alpha")]);
+        it.cluster.hanging.clear();
+        [fault, Repair, Manage].into_iter().for_each(|step| it.take(step));
+        assert!(
+            it.copies().is_empty() && !it.cluster.calls.contains_key("stop web on gamma"),
+            "{fault:?}\n{}",
+            it.cluster.last_events(150)
+        );
+        it.take(Confirm("gamma"));
+        assert_eq!(it.copies(), ["web--web1 on alpha"], "{fault:?}\n{}", it.cluster.last_events(60));
+    }
+}
+
+#[test]
 fn a_start_needs_a_confirmation_if_the_old_definition_could_not_be_probed() {
     let broken = [1, 5, 6].map(|code| [Break("gamma", code), Change]);
     for fault in broken.into_iter().chain([
@@ -165,7 +229,7 @@ fn a_start_needs_a_confirmation_if_the_old_definition_could_not_be_probed() {
         let steps = [&[StopByHand][..], &fault, &[Repair, Manage, RestartMembers, Cleanup]].concat();
         let mut it = Scenario::after(true, &steps);
         let note = it.cluster.summary("beta").resources.remove(0).note.unwrap_or_default();
-        assert!(note.contains("another definition on gamma"), "{fault:?}: {note}");
+        assert!(note.contains("unmanaged on gamma, and a change"), "{fault:?}: {note}");
         assert!(it.copies().is_empty() && !it.cluster.calls.contains_key("stop web on gamma"), "{fault:?}");
         it.take(Confirm("gamma"));
         assert_eq!(it.copies(), ["web--web1 on alpha"], "{fault:?}");
@@ -311,6 +375,23 @@ fn the_end_of_probes_on_a_node_hides_no_copy() {
         }
         assert_eq!(it.copies(), ["web--web0 on alpha"], "{after}\n{}", it.cluster.last_events(40));
     }
+}
+
+#[test]
+fn a_node_that_becomes_an_arbiter_needs_a_confirmation() {
+    let mut it = Scenario::after(true, &[MoveDuringChange("gamma")]);
+    let text = it.cluster.disks[&node("beta")].text.replace("[nodes.gamma]", "[nodes.gamma]\nrole = 'arbiter'");
+    it.request("beta", apply(&text.replace(MAINTENANCE, "")));
+    assert_eq!(it.copies(), ["web--web0 on gamma"]);
+    [StopByHand, Confirm("gamma")].into_iter().for_each(|step| it.take(step));
+    assert_eq!(it.copies(), ["web--web0 on alpha"], "{}", it.cluster.last_events(60));
+}
+
+#[test]
+fn a_unique_clone_needs_no_confirmation_after_a_change() {
+    let clone = "[clones.all]\nresource = 'many'\nglobally-unique = true";
+    let it = Scenario::with("many", clone, true, &[StopByHand, Cleanup, Change]);
+    assert_eq!(it.cluster.nodes["beta"].cib().describe_unverified(&resource("many")), None);
 }
 
 #[test]
@@ -471,7 +552,9 @@ fn no_change_of_parameters_hides_a_copy() {
             let host = hosts[random.usize(..2)];
             let usual = [MoveByHand(host), MoveByHand(host), Change, Change, Cleanup, Declare, Repair];
             let faults = [Break(host, 1), Break(host, 5), Hang(host), ChangeWithout(host), ChangeAfterLeave(host)];
-            steps.extend(random.choice([&usual[..], &usual, &faults, &[RestartMembers, Replace]].concat()));
+            let step = random.choice([&usual[..], &usual, &faults, &[RestartMembers, Replace]].concat());
+            steps.extend((matches!(step, Some(Change | Replace)) && random.bool()).then_some(MoveDuringChange(host)));
+            steps.extend(step);
         }
         steps.extend([Repair, if random.bool() { Manage } else { ChangeAndManage }, Cleanup]);
         let monitor = ["monitor = '1s'", "monitor = '10s'", "monitor = '1h'"][random.usize(..3)];

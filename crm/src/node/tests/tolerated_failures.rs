@@ -266,6 +266,25 @@ fn a_stop_ends_a_copy_that_no_check_has_found() {
 }
 
 #[test]
+fn the_end_of_the_option_hides_no_copy() {
+    let rule = "sets = [{ of = 'meta', rule = 'date lt 1960-01-01', values = { tolerated-failures = 30 } }]";
+    for later in ["", "tolerated-failures = 0", rule] {
+        let mut cluster = failing_on("alpha", "tolerated-failures = 30");
+        cluster.failing = ["check web on gamma".to_owned()].into();
+        cluster.change_file("beta", &tables("tolerated-failures = 30\nmaintenance = true"));
+        cluster.running = [(node("gamma"), "web".to_owned())].into();
+        for mode in ["maintenance = true", ""] {
+            cluster.request("beta", ControlRequest::apply(file(THREE, &tables(&format!("{later}\n{mode}"))), None));
+            cluster.pass(Duration::from_secs(20));
+            THREE.iter().for_each(|name| cluster.kill_daemon(name));
+            cluster.boot_all();
+            cluster.pass(Duration::from_secs(20));
+        }
+        assert_eq!(cluster.place("web").unwrap(), if later == rule { "beta" } else { "gamma" }, "{later}");
+    }
+}
+
+#[test]
 fn no_precautionary_stop_disturbs_a_copy_that_runs_or_a_node_in_maintenance() {
     let mut cluster = after_work_by_hand(Some("alpha"), &[]);
     let maintenance = Some(NodeMode::Maintenance);
@@ -358,6 +377,7 @@ fn a_confirmation_ends_the_block_after_a_move_by_hand() {
     cluster.change_file("beta", &tables(options));
     cluster.pass(Duration::from_secs(5));
     assert_eq!(cluster.summary("beta").resources[0].state, ResourceCondition::Blocked);
+    assert!(cluster.explain("web").contains("cleanup web --on alpha --confirm-stopped"));
     cluster.change("beta", confirm_stopped("web", "alpha"));
     cluster.pass(Duration::from_secs(5));
     assert_eq!(cluster.summary("beta").resources[0].state, ResourceCondition::Started);

@@ -55,11 +55,16 @@ impl Config {
         same.collect()
     }
 
-    /// Returns the agent and the own parameters of each resource. Groups and clones have no agent.
+    /// Returns the agent and the parameters of each resource, including those that it inherits. Groups and clones have no agent.
     fn services(&self) -> BTreeMap<&str, Option<(&AgentRef, Vec<AttributeSet>)>> {
-        let service = |it: &Resource| Some((self.resources.get(it.id.as_str())?, it.unnamed_params()));
-        let all = self.written.resources.iter().flat_map(Resource::with_contents);
-        all.map(|resource| (resource.id.as_str(), service(resource))).collect()
+        let mut services = BTreeMap::new();
+        let mut open = Vec::from_iter(self.written.resources.iter().map(|it| (it, Vec::new())));
+        while let Some((resource, mut params)) = open.pop() {
+            params.extend(resource.unnamed_params());
+            open.extend(resource.parts().into_iter().map(|it| (it, params.clone())));
+            services.insert(resource.id.as_str(), self.resources.get(resource.id.as_str()).map(|it| (it, params)));
+        }
+        services
     }
 
     /// Returns `true` if a primitive has the same agent and parameters in `other`, including those that it inherits.
@@ -228,6 +233,7 @@ mod tests {
     fn another_or_an_ambiguous_service_is_not_recognised() {
         let text = rename(FILE, "db", "pg");
         assert!(renamed(FILE, &text.replace("pgsql\"\n", "pgsql\"\nparams = { pgport = 1 }\n")).is_empty());
+        assert!(renamed(FILE, &text.replace("members =", "params.pgport = 1\nmembers =")).is_empty());
         let twice = |one: &str, other: &str| {
             format!("{FILE}[resources.{one}]\nagent = \"address\"\n[resources.{other}]\nagent = \"address\"\n")
                 .replace("address\"\n", "ocf:heartbeat:Dummy\"\n")

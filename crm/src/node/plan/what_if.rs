@@ -69,13 +69,6 @@ pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
         return refusal_response(refused);
     }
     let mut differences = config::diff(&now.config, config);
-    for (old, new) in now.renamed_by(config) {
-        let text = config::describe_rename(old.as_str(), new.as_str());
-        let is_running =
-            now.definitions.primitives(&old).iter().any(|name| !now.status.nodes.active_nodes(name).is_empty());
-        let difference = differences.iter_mut().find(|difference| is_running && **difference == text);
-        difference.into_iter().for_each(|difference| difference.push_str("; it keeps running"));
-    }
     let mut cib = now.with_config(file.text.clone(), Arc::clone(config));
     assume_started(&mut cib, situation.wall_ms);
     for name in unmanaged_at(&cib, situation.wall_ms).iter().filter(|name| cib.is_stopping(name)) {
@@ -90,6 +83,16 @@ pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
         Ok(schedule) => schedule,
         Err(refused) => return refusal_response(refused),
     };
+    for (old, new) in now.renamed_by(config) {
+        let text = config::describe_rename(old.as_str(), new.as_str());
+        let is_running =
+            now.definitions.primitives(&old).iter().any(|name| !now.status.nodes.active_nodes(name).is_empty());
+        let parts = cib.definitions.primitives(&new);
+        let mut stops = operations(&schedule).filter(|it| it.name == OperationName::Stop);
+        let stays = is_running && !stops.any(|it| parts.iter().any(|name| name.as_str() == it.resource.base_name()));
+        let difference = differences.iter_mut().find(|difference| stays && **difference == text);
+        difference.into_iter().for_each(|difference| difference.push_str("; it keeps running"));
+    }
     let nowhere = |name: &&ResourceId| schedule.placement.get(*name).is_some_and(Vec::is_empty);
     let stopped = cib.config.resource_order.iter().filter(nowhere);
     let stopped = stopped.map(|name| PlannedAction {

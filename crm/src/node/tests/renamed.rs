@@ -234,6 +234,7 @@ fn a_plan_says_that_the_service_keeps_running() {
         other => panic!("{other:?}"),
     };
     assert_eq!(plan(&service("data")), (vec!["disk is now called data; it keeps running".to_owned()], 0));
+    assert_eq!(plan(&(service("data") + "target-role = 'stopped'")).0[0], "disk is now called data");
     let (differences, actions) = plan(&service("data").replacen("\"up\"", "\"up -n\"", 1));
     assert_eq!(differences, ["resource data: added", "resource disk: removed"]);
     assert!(actions > 0);

@@ -28,6 +28,12 @@ use std::time::{Duration, Instant};
 /// Timeout for the replies of all members. A member that must resolve names gives up earlier and reports the name.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// Timeout for the probes before a change. A node may have to probe two definitions, one after the other.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Extension of the client's timeout for a change with probes. The sum is below the 15 s for which commands wait.
+const EXTRA_CLIENT_TIME: Duration = Duration::from_secs(4);
+
 /// Identifies a check of a cluster file: member that requested it, and sequence number.
 pub(super) type InquiryId = (NodeId, u64);
 
@@ -47,7 +53,7 @@ pub(super) struct ConsentInquiry {
 
 impl ConsentInquiry {
     pub(super) fn deadline(&self) -> Instant {
-        self.since + REPLY_TIMEOUT
+        self.since + if self.awaited.is_empty() { PROBE_TIMEOUT } else { REPLY_TIMEOUT }
     }
 }
 
@@ -166,7 +172,8 @@ impl Controller {
 
     fn finish_inquiry(&mut self) {
         let (Some(inquiry), Some(ring)) = (self.inquiry.take(), self.ring()) else { return };
-        let ConsentInquiry { client, number, change, since, refusals, .. } = inquiry;
+        let ConsentInquiry { client, number, change, since, probed, refusals, .. } = inquiry;
+        let since = if probed.is_empty() { since } else { since + EXTRA_CLIENT_TIME };
         let refusal = (!refusals.is_empty()).then(|| refusals.join("; "));
         match &refusal {
             None => self.submit_for(client, None, change, since),

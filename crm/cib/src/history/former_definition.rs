@@ -56,7 +56,6 @@ impl Cib {
             self.probe_again(&node, &id);
             if let Some(former) = definition {
                 self.probe_former_definition(&node, &id, Box::new(former));
-                self.existing_history(&node, &id).is_redefined = true;
             }
         }
     }
@@ -109,6 +108,14 @@ impl Cib {
         false
     }
 
+    /// Handles a recorded monitor of a service that has run with its former definition. If this has ended, a probe must
+    /// confirm it: the monitor may have looked before the change, during a restart by hand. Returns `true` then.
+    pub(super) fn doubt_former_monitor(&mut self, node: &NodeId, id: &ResourceId) -> bool {
+        let ended = self.history(node, id).filter(|it| it.activity() == Activity::Inactive);
+        let former = ended.filter(|_| self.cluster().is_unmanaged(node, id)).and_then(|it| it.started.clone());
+        former.map(|it| self.probe_former_definition(node, id, Box::new(it))).is_some()
+    }
+
     /// Returns `true` if an instance of a primitive has a [`History::former_definition`] on this node.
     pub(super) fn has_former_definition(&self, name: &ResourceId, node: &NodeId) -> bool {
         self.status.nodes.instances(name, node).any(|(_, it)| it.former_definition.is_some())
@@ -118,7 +125,7 @@ impl Cib {
         let since = self.status.calls;
         let history = self.existing_history(node, id);
         (history.started, history.runs_since) = (Some(Definition::clone(&former)), since);
-        history.former_definition = Some(former);
+        (history.former_definition, history.is_redefined) = (Some(former), true);
         history.records.clear();
     }
 }

@@ -353,6 +353,7 @@ impl Cib {
         history.setbacks.add_result(report, counts, wall_ms);
         let last_failure = history.last_failure.clone();
         history.keep_record(record);
+        let is_former_monitor = history.is_redefined && report.interval.is_some();
         history.is_redefined &= !ends_redefinition && history.activity() != Activity::Inactive;
         if excused {
             history.last_failure = last_failure;
@@ -361,7 +362,9 @@ impl Cib {
             self.status.nodes.doubt_pending_orders(&report.resource, node);
         }
         self.status.nodes.drop_ended_migrations(&report.resource);
-        if report.is_probe() && self.check_former_definition(node, report) {
+        if report.is_probe() && self.check_former_definition(node, report)
+            || is_former_monitor && self.doubt_former_monitor(node, &report.resource)
+        {
             return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
         }
         if may_be_outdated && self.history(node, &report.resource).is_some_and(|it| it.activity() == Activity::Inactive)

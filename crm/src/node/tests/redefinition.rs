@@ -97,6 +97,7 @@ impl Scenario {
     fn request(&mut self, host: &str, request: ControlRequest) {
         let slow = self.late_copy.take().map(|copy| (copy, "check web on beta".to_owned()));
         self.cluster.hanging.extend(slow.clone().map(|(_, call)| call));
+        let file = if let ControlRequest::Apply { text, .. } = &request { Some(text.clone()) } else { None };
         self.cluster.request(host, request);
         if let Some((copy, call)) = slow {
             self.cluster.pass_with_losses(Duration::from_secs(1));
@@ -105,6 +106,10 @@ impl Scenario {
         }
         self.cluster.settle();
         self.cluster.pass_with_losses(Duration::from_secs(6));
+        if file.is_some_and(|it| it != self.cluster.disks[&node(host)].text) {
+            // The change waits for a probe.
+            self.cluster.pass_with_losses(Duration::from_secs(5));
+        }
     }
 
     fn take(&mut self, step: Step) {
@@ -392,6 +397,35 @@ fn a_unique_clone_needs_no_confirmation_after_a_change() {
     let clone = "[clones.all]\nresource = 'many'\nglobally-unique = true";
     let it = Scenario::with("many", clone, true, &[StopByHand, Cleanup, Change]);
     assert_eq!(it.cluster.nodes["beta"].cib().describe_unverified(&resource("many")), None);
+}
+
+#[test]
+fn a_monitor_that_began_before_a_change_does_not_show_a_stop() {
+    let monitor = "operations = [{ name = 'monitor', interval = '1s', timeout = '1m' }]";
+    for is_deleted in [false, true] {
+        let mut it = Scenario::with("web", monitor, false, &[Hang("alpha")]);
+        if is_deleted {
+            it.request("beta", apply(&file(THREE, &far())))
+        } else {
+            it.take(Change)
+        }
+        let copy = std::mem::take(&mut it.cluster.running);
+        it.cluster.hanging.clear();
+        assert!(it.cluster.work());
+        (it.cluster.running, it.parameter) = (copy, 1);
+        [Repair, Manage].into_iter().for_each(|step| it.take(step));
+        assert_eq!(it.copies(), ["web--web1 on alpha"], "{is_deleted}\n{}", it.cluster.last_events(60));
+    }
+}
+
+#[test]
+fn a_change_waits_for_a_slow_probe() {
+    let mut it = Scenario::after(true, &[StopByHand, Hang("gamma")]);
+    it.parameter = 1;
+    it.cluster.request("beta", apply(&it.cluster.disks[&node("beta")].text.replace("file = 0", "file = 1")));
+    it.cluster.pass(Duration::from_secs(9));
+    [Repair, Manage].into_iter().for_each(|step| it.take(step));
+    assert_eq!(it.copies(), ["web--web1 on alpha"]);
 }
 
 #[test]

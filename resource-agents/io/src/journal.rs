@@ -75,21 +75,27 @@ impl RawEntry {
 }
 
 /// Values of the secrets that a log may contain.
-pub struct LogMask(Mask);
+pub struct LogMask {
+    all: Mask,
+    /// Without the values in the cluster file, whose ends are often common words.
+    referenced: Mask,
+}
 
 impl LogMask {
     /// Reads the secrets of a source. Returns `None` if one of them is unknown and cannot be read by `end`.
     pub async fn read(source: &LogSource, end: Instant) -> Option<LogMask> {
         let mut all = Secrets::last_used(source.secrets.iter().collect(), end).await?;
+        let referenced = Mask::new(all.iter().map(String::as_str));
         all.extend(source.secrets.iter().filter(|it| !SecretSource::is_reference(it)).cloned());
         // An entry may contain only the password of a URL.
-        Some(LogMask(Mask::new(all.iter().flat_map(|it| secrets_in_line(it).into_iter().chain([it.as_str()])))))
+        let all = Mask::new(all.iter().flat_map(|it| secrets_in_line(it).into_iter().chain([it.as_str()])));
+        Some(LogMask { all, referenced })
     }
 
     /// Returns a text without secrets and control characters.
     #[must_use]
     pub fn apply(&self, priority: u8, text: &str) -> LogLine {
-        LogLine::cleaned(priority, &self.0.apply(text))
+        LogLine::cleaned(priority, &self.referenced.apply_to_rest(&self.all.apply(text)))
     }
 }
 

@@ -27,18 +27,26 @@ const MAX_QUEUED: usize = 500;
 /// Value of `CRM_alert_task` for fencing.
 const FENCING_TASK: &str = "st_notify_fence";
 
+/// Call of an alert program.
+#[derive(Debug)]
+struct AlertCall {
+    alert: Alert,
+    /// Empty if the alert has no recipients.
+    recipient: String,
+}
+
 /// Calls of alert programs on this node.
 #[derive(Debug, Default)]
 pub(crate) struct Alerts {
-    waiting: VecDeque<(Alert, Invocation)>,
-    running: BTreeMap<InvocationId, Alert>,
+    waiting: VecDeque<(AlertCall, Invocation)>,
+    running: BTreeMap<InvocationId, AlertCall>,
     last_invocation: u64,
     /// Number of events that this node has reported to alert programs. These can sort events by it.
     sequence: u64,
     /// Set while calls are dropped; this is reported once.
     dropping: bool,
-    /// Alerts whose last call failed, with the reason.
-    failing: BTreeMap<AlertId, String>,
+    /// Reasons why the last call has failed, by alert and recipient.
+    failing: BTreeMap<AlertId, BTreeMap<String, String>>,
     /// Directories to search for the `paceline` program.
     directories: Vec<PathBuf>,
 }
@@ -166,12 +174,12 @@ impl Alerts {
             let nobody = [String::new()];
             let recipients = if alert.recipients.is_empty() { &nobody[..] } else { &alert.recipients[..] };
             for recipient in recipients {
-                if self.waiting.iter().filter(|(it, _)| it.name == alert.name).count() >= MAX_QUEUED {
+                if self.waiting.iter().filter(|(it, _)| it.alert.name == alert.name).count() >= MAX_QUEUED {
                     self.drop_alert(member, now, alert);
                     continue;
                 }
                 let invocation = alert::alert_invocation(alert, recipient, &variables, &self.directories);
-                self.waiting.push_back((alert.clone(), invocation));
+                self.waiting.push_back((AlertCall { alert: alert.clone(), recipient: recipient.clone() }, invocation));
             }
         }
         self.start_alerts(member);
@@ -190,14 +198,14 @@ impl Alerts {
     }
 
     fn start_alerts(&mut self, member: &mut Member) {
-        for (alert, invocation) in std::mem::take(&mut self.waiting) {
-            if self.running.values().filter(|it| it.name == alert.name).count() >= MAX_RUNNING {
-                self.waiting.push_back((alert, invocation));
+        for (call, invocation) in std::mem::take(&mut self.waiting) {
+            if self.running.values().filter(|it| it.alert.name == call.alert.name).count() >= MAX_RUNNING {
+                self.waiting.push_back((call, invocation));
                 continue;
             }
             self.last_invocation += 1;
             let id = InvocationId(self.last_invocation);
-            self.running.insert(id, alert);
+            self.running.insert(id, call);
             member.effects.push(Effect::Start { key: InvocationKey::Alert(id), invocation });
         }
         if self.waiting.is_empty() {
@@ -205,7 +213,7 @@ impl Alerts {
         }
     }
 
-    /// Returns a risk for each alert whose last call on this node failed.
+    /// Returns a risk for each alert whose last call on this node has failed for one of its present recipients.
     pub(crate) fn risks(&self, member: &Member) -> Vec<Risk> {
         let me = &member.me;
         let describe = |(name, why): (&AlertId, &String)| {
@@ -213,7 +221,13 @@ impl Alerts {
             Risk::new(RiskKind::Alert, format!("{name} on {me}"), text)
                 .with_remedy(format!("paceline alert test {name}"))
         };
-        self.failing.iter().filter(|(name, _)| member.cib().config.alerts.contains_key(*name)).map(describe).collect()
+        let failures = self.failing.iter().filter_map(|(name, reasons)| {
+            let recipients = &member.cib().config.alerts.get(name)?.recipients;
+            let why =
+                if recipients.is_empty() { reasons.get("") } else { recipients.iter().find_map(|it| reasons.get(it)) };
+            Some((name, why?))
+        });
+        failures.map(describe).collect()
     }
 
     /// Handles the end of an alert program.
@@ -224,16 +238,16 @@ impl Alerts {
         invocation: InvocationId,
         finished: &InvocationResult,
     ) {
-        let Some(alert) = self.running.remove(&invocation) else { return };
+        let Some(AlertCall { alert, recipient }) = self.running.remove(&invocation) else { return };
         let why = (finished.exit != Exit::Code(0)).then(|| {
             let words = alert::alert_error(&alert, finished).map(|words| format!(": {words}"));
             format!("{}{}", finished.exit, words.unwrap_or_default())
         });
+        let reasons = self.failing.entry(alert.name.clone()).or_default();
+        reasons.retain(|it, _| *it != recipient && alert.recipients.contains(it));
         if let Some(why) = why {
             member.record_event(now, EventKind::Alert, None, format!("alert {} failed: {why}", alert.name));
-            self.failing.insert(alert.name, why);
-        } else {
-            self.failing.remove(&alert.name);
+            reasons.insert(recipient, why);
         }
         member.moved = true;
         self.start_alerts(member);

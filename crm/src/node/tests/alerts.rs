@@ -78,3 +78,17 @@ fn a_planned_restart_raises_alerts_only_if_the_daemon_does_not_return() {
         assert_eq!((!is_lost, risks.is_empty()), (returns, returns), "{names:?}: {risks:?}");
     }
 }
+
+#[test]
+fn a_recipient_that_works_does_not_hide_one_that_fails() {
+    let tables = |recipients| {
+        format!("{}prefer.alpha = 9\n[alerts.page]\nrun = '/bin/page'\nrecipients = {recipients}\n", service("web"))
+    };
+    let mut cluster = Cluster::idle(THREE, "");
+    for (recipients, fails) in [("['broken', 'ops']", true), ("['ops']", false)] {
+        cluster.change_file("alpha", &tables(recipients));
+        cluster.pass(Duration::from_secs(10));
+        let risks = cluster.summary("alpha").risks;
+        assert_eq!(risks.iter().any(|it| it.kind == api::risk::RiskKind::Alert), fails, "{risks:?}");
+    }
+}

@@ -460,8 +460,9 @@ impl Cluster {
                 self.step(name, Input::InvocationDone { key, finished });
             }
             Effect::Start { key: key @ InvocationKey::Alert(_), invocation } => {
+                let fails = invocation.env["CRM_alert_recipient"] == "broken";
                 self.alerts.push((name.clone(), invocation.env));
-                let (exit, elapsed) = (Exit::Code(0), Duration::ZERO);
+                let (exit, elapsed) = (Exit::Code(fails.into()), Duration::ZERO);
                 let finished = InvocationResult { exit, stdout: String::new(), stderr: String::new(), elapsed };
                 self.step(name, Input::InvocationDone { key, finished });
             }

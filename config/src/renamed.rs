@@ -55,7 +55,7 @@ impl Config {
         same.collect()
     }
 
-    /// Returns the agent and the parameters of each resource, including those that it inherits. Groups and clones have no agent.
+    /// Returns the agent and the parameters of each resource, also inherited ones. Groups and clones have no agent.
     fn services(&self) -> BTreeMap<&str, Option<(&AgentRef, Vec<AttributeSet>)>> {
         let mut services = BTreeMap::new();
         let mut open = Vec::from_iter(self.written.resources.iter().map(|it| (it, Vec::new())));

@@ -294,6 +294,7 @@ impl Cib {
         copy.drop_orphaned_overrides();
         copy.prepare_added_nodes(&self.config);
         copy.release_by_file(&self.cluster().unmanaged_services(|_| true), &renames);
+        copy.assume_unchanged_by_hand(self);
         copy.drop_old_failures(&self.cluster().old_reactions());
         // Metadata of new agents is read only after the file becomes active, so planning continues without it.
         while let Some(agent) = copy.fencing().unread_fence_agent().map(str::to_owned) {

@@ -286,9 +286,10 @@ pub(super) fn waits_for_secret(cib: &Cib, operation: &Operation) -> Option<Strin
 }
 
 /// Returns a reason to wait if the action starts or promotes a service that may have been started by hand.
-fn waits_for_confirmation(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
+fn waits_for_confirmation(Situation { cib, looks_ahead, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
     let Operation { resource: id, name: operation, node, .. } = performed(kind)?;
-    cib.awaited_confirmation(id, *operation, Some(node))
+    // A service that is found running needs none, so a preview must show its restart or move.
+    cib.awaited_confirmation(id, *operation, Some(node)).filter(|_| !(*looks_ahead && cib.is_being_verified(id)))
 }
 
 /// Returns a reason to wait if the action promotes an instance while another one stays in an unknown role.

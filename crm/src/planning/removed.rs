@@ -75,7 +75,7 @@ pub(super) fn waits_for_stop(
     }
     let probed = probes().map(|it| &it.resource);
     if let Some(id) = busy.map(|(id, _)| id).chain(probed).find(|id| cib.is_stopping(id)) {
-        return Some(format!("{id} is no longer in the cluster file and is being stopped"));
+        return Some(format!("{id} is no longer in the cluster file and is being probed or stopped"));
     }
     if histories_of(cib, &probe.resource).any(|(_, history)| !history.records.is_empty()) {
         return None;

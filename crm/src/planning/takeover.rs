@@ -95,7 +95,10 @@ impl<'s> Takeovers<'s> {
     /// Returns the services of other resources that this operation may start or probe.
     fn taken_over_by(&self, operation: &Operation) -> Vec<&OldService<'s>> {
         let Operation { name, agent, params, resource, .. } = operation;
-        if self.services.is_empty() || !name.brings_up() && !operation.is_probe() {
+        // No action follows such a probe, and new resources wait for it.
+        let is_abandoned =
+            || self.cib.is_stopping(resource) && self.cib.cluster().is_unmanaged(&operation.node, resource);
+        if self.services.is_empty() || !name.brings_up() && (!operation.is_probe() || is_abandoned()) {
             return Vec::new();
         }
         let used_on = |node| self.cib.history(node, resource)?.started.as_ref();

@@ -243,10 +243,15 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
                 (true, _) => String::new(),
                 (false, false) => "; it is unmanaged, so stop it manually".to_owned(),
                 (false, true) => {
-                    format!("; it is unmanaged, so stop it manually, then run: paceline resource cleanup {id}")
+                    format!(
+                        "; it is unmanaged, so stop it manually, then run: paceline resource cleanup {} --on {node} \
+                     --confirm-stopped",
+                        id.base_name()
+                    )
                 }
             };
-            let text = format!("{id} still runs on {node}, but is no longer in the cluster file{by_hand}");
+            let runs = if history.activity() == Activity::Active { "still runs" } else { "may still run" };
+            let text = format!("{id} {runs} on {node}, but is no longer in the cluster file{by_hand}");
             risks.push(Risk::new(RiskKind::Removed, format!("{id} on {node}"), text));
         }
         if let Some(why) = cib.fencing().unfencing_error(node).filter(|_| cib.config.nodes.contains_key(node)) {

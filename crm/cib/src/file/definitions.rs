@@ -162,7 +162,7 @@ impl Definitions {
         policies.contains(&Some(config::MultipleActive::Block))
     }
 
-    /// Returns `true` if a resource has a `check` command that can fail while it runs. This is a property of the command,
+    /// Returns `true` if a resource has a `check` command that can fail while it runs. The command decides this,
     /// so it holds at all times if a rule sets `tolerated-failures` for some.
     #[must_use]
     pub fn has_weak_check(&self, resource: &ResourceId) -> bool {

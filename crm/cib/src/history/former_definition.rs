@@ -1,14 +1,15 @@
 //! Probes with a definition that the cluster file no longer has. They exclude a copy that still runs with it:
 //!
 //! - After a [change](super::redefinition), because people can start a service between its probe and that change.
+//! - After a monitor with that definition has found the service stopped.
 //! - After an operator has declared that a service runs with the new definition, if it is not found so.
 //!
-//! Until the result, the state is [`ProbeState::FormerDue`]. Only the history has the definition, so the service becomes
+//! Meanwhile, the state is [`ProbeState::FormerDue`]. Only the history has the definition, so the service becomes
 //! unverifiable if a restart loses it.
 
 use crate::{Activity, Cib, Definition, History, ProbeState};
 use config::{Config, NodeId, Renames, ResourceId};
-use resource_agents::ActionReport;
+use resource_agents::{ActionReport, LastSeen};
 use std::sync::Arc;
 
 /// Instance that must be probed again after a change of the cluster file.
@@ -113,7 +114,12 @@ impl Cib {
     pub(super) fn doubt_former_monitor(&mut self, node: &NodeId, id: &ResourceId) -> bool {
         let ended = self.history(node, id).filter(|it| it.activity() == Activity::Inactive);
         let former = ended.filter(|_| self.cluster().is_unmanaged(node, id)).and_then(|it| it.started.clone());
-        former.map(|it| self.probe_former_definition(node, id, Box::new(it))).is_some()
+        let Some(former) = former else { return false };
+        // The old release may be uninstalled by now. A failure of the probe then needs a confirmation, not a stop.
+        self.existing_history(node, id).last_seen = LastSeen::Stopped;
+        self.raise_probe_state(id, node, ProbeState::FormerDue);
+        self.probe_former_definition(node, id, Box::new(former));
+        true
     }
 
     /// Returns `true` if an instance of a primitive has a [`History::former_definition`] on this node.

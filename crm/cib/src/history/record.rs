@@ -422,14 +422,9 @@ impl Cib {
         let is_meant =
             |id: &ResourceId| wanted.as_ref().is_none_or(|all| all.iter().any(|it| it.as_str() == id.base_name()));
         let (mut sent, mut adopted) = (Vec::new(), Vec::new());
-        // The cluster never stops these, and their checks show no stop. So the operator confirms it.
-        let mut confirmed =
-            self.cluster().unmanaged_services(|it| it.last_seen.needs_stop() && it.activity() == Activity::Doubtful);
-        confirmed.retain(|(_, id)| resource.is_some() && self.is_stopping(id));
-        if let Some(node) = node.filter(|_| is_stopped) {
-            let ended = wanted.iter().flatten().filter(|id| self.lacks_stop(id, node));
-            confirmed.extend(ended.map(|id| (node.clone(), id.clone())));
-        }
+        let stopped_on = node.filter(|_| is_stopped);
+        let confirmed =
+            stopped_on.map(|node| Vec::from_iter(wanted.iter().flatten().flat_map(|it| self.missing_stops(it, node))));
         for (name, status) in self.status.nodes.iter_mut() {
             if node.is_some_and(|node| node != name) {
                 continue;
@@ -437,7 +432,7 @@ impl Cib {
             let gets_no_probe =
                 matches!(status.state, NodeState::Lost { .. }) || status.last_probes == Some(crate::LastProbes::Done);
             for (resource, history) in status.resources.select_mut(|id, _| is_meant(id)) {
-                if confirmed.contains(&(name.clone(), resource.clone())) {
+                if confirmed.as_ref().is_some_and(|it| it.contains(resource)) {
                     history.confirm_stop();
                     cleaned = true;
                     continue;
@@ -453,7 +448,7 @@ impl Cib {
             }
         }
         adopted.iter().for_each(|(node, id)| self.adopt(node, id));
-        if let Some(node) = node.filter(|_| is_stopped) {
+        if let Some(node) = stopped_on {
             self.confirm_stopped(node, is_meant);
             cleaned = true;
         }

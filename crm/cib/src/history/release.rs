@@ -174,6 +174,20 @@ impl Cib {
         self.release(&unmanaged);
     }
 
+    /// Prepares a preview after a release: services with an old definition get their results from `before`. Their
+    /// probes are expected to find them so, and the last known state does not show that a restart is due.
+    pub fn assume_unchanged_by_hand(&mut self, before: &Cib) {
+        for (node, status) in self.status.nodes.iter_mut() {
+            for (id, history) in
+                status.resources.select_mut(|_, it| it.released && it.is_redefined && it.is_unconfirmed())
+            {
+                if let Some(known) = before.history(node, id) {
+                    history.records.clone_from(&known.records);
+                }
+            }
+        }
+    }
+
     /// Handles the end of the unmanaged period of those services that are managed now.
     pub fn release(&mut self, unmanaged: &[(NodeId, ResourceId)]) {
         for (node, id) in unmanaged {

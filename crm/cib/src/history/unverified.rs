@@ -269,6 +269,14 @@ impl Cib {
         self.update_bystanders(name);
     }
 
+    /// Returns `true` if a service ran when it became managed again, and a result must still confirm this.
+    pub fn is_being_verified(&self, id: &ResourceId) -> bool {
+        self.status
+            .nodes
+            .histories_of(id.base_name())
+            .any(|(_, _, it)| it.released && it.activity() == Activity::Active)
+    }
+
     /// Has a service probed where it ran while it was unmanaged, if it has roles or cannot be verified on another node.
     /// A monitor may run too late, and reports only changes.
     pub(crate) fn probe_released(&mut self, id: &ResourceId) {
@@ -347,7 +355,9 @@ impl Cib {
     /// Refuses a confirmation that would have no effect.
     pub(super) fn check_confirmation(&self, resource: &ResourceId, node: &NodeId) -> Result<(), RefusedChange> {
         let mut waiting = self.definitions.primitives(resource);
-        waiting.retain(|it| self.probe_state(it, node) > Some(ProbeState::Due) || self.lacks_stop(it, node));
+        waiting.retain(|it| {
+            self.probe_state(it, node) > Some(ProbeState::Due) || !self.missing_stops(it, node).is_empty()
+        });
         let (what, hint) = if waiting.is_empty() {
             (format!("{resource} waits for no confirmation on {node}"), "to see what it needs: paceline status")
         } else if !waiting.iter().any(|it| self.accepts_confirmation(it)) {

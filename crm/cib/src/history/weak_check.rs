@@ -53,13 +53,21 @@ impl Cib {
         }
     }
 
-    /// Returns `true` if a weak check has failed where the service ran, and no stop has followed, as with
-    /// `multiple-active = "block"`. No probe can end this state, so an operator can confirm the stop.
-    pub(super) fn lacks_stop(&self, id: &ResourceId, node: &NodeId) -> bool {
-        let has_failed =
-            |it: &OperationRecord| it.report.name == OperationName::Monitor && it.activity() == Activity::Doubtful;
-        let history = self.history(node, id).filter(|it| it.has_weak_check && it.pending.is_empty());
-        history.and_then(History::last_record).is_some_and(has_failed) && self.online_incarnation(node).is_some()
+    /// Returns the failed instances whose end only a stop shows, if none follows: they are removed and unmanaged, or
+    /// blocked, as with `multiple-active = "block"`. No probe can end this state, so an operator can confirm the stop.
+    pub(super) fn missing_stops(&self, name: &ResourceId, node: &NodeId) -> Vec<ResourceId> {
+        let is_abandoned = self.is_stopping(name) && self.cluster().is_unmanaged(node, name);
+        let is_blocked = |it: &History| {
+            it.has_weak_check
+                && it.pending.is_empty()
+                && it.last_record().is_some_and(|last| last.report.name == OperationName::Monitor)
+                && self.online_incarnation(node).is_some()
+        };
+        let failed = self.status.nodes.instances(name, node).filter(|(_, it)| it.activity() == Activity::Doubtful);
+        failed
+            .filter(|(_, it)| is_abandoned && it.last_seen.needs_stop() || is_blocked(it))
+            .map(|(id, _)| id.clone())
+            .collect()
     }
 
     /// Handles a failure. Returns `true` if it is that of a precautionary stop, which is not recorded: this would get

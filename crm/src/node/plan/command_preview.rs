@@ -20,6 +20,7 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
             cib.status.clear_losses(edit);
             edit.apply_to(&mut cib.durable.overrides);
             cib.release(&situation.cib.cluster().unmanaged_services(|_| true));
+            cib.assume_unchanged_by_hand(situation.cib);
         }
         PreviewCommand::Restart(resources) => {
             for resource in resources.names() {

@@ -97,7 +97,7 @@ fn the_fencing_limit_holds_when_the_service_leaves_the_cluster_file() {
         cluster.pass(10 * MINUTE);
         assert_eq!(cluster.fenced.len(), 2, "{}", cluster.last_events(20));
         let risks = cluster.summary("alpha").risks;
-        assert!(risks.iter().any(|risk| risk.text.contains("web still runs on")), "{risks:?}");
+        assert!(risks.iter().any(|risk| risk.text.contains("web may still run on")), "{risks:?}");
     }
     cluster.failing.clear();
     cluster.ask("alpha", ControlRequest::Cleanup { resource: Some(resource("web")), node: None });

@@ -419,6 +419,43 @@ fn a_monitor_that_began_before_a_change_does_not_show_a_stop() {
 }
 
 #[test]
+fn no_stop_follows_if_the_old_release_is_uninstalled_just_after_its_last_monitor() {
+    let mut it = Scenario::with("web", "monitor = '1s'", false, &[Change, Hang("alpha"), StopByHand]);
+    it.cluster.hanging.clear();
+    assert!(it.cluster.work());
+    [Break("alpha", 5), Repair, Manage].into_iter().for_each(|step| it.take(step));
+    assert!(it.copies().is_empty() && !it.cluster.calls.contains_key("stop web"), "{}", it.cluster.last_events(60));
+    it.take(Confirm("alpha"));
+    assert_eq!(it.copies(), ["web--web1 on alpha"]);
+}
+
+#[test]
+fn a_preview_names_the_restart_that_follows_an_unmanaged_change() {
+    for steps in [&[Change][..], &[Break("gamma", 5), Change]] {
+        let mut it = Scenario::with("web", "monitor = '1s'", false, steps);
+        let text = it.cluster.disks[&node("beta")].text.replace("managed = false", "");
+        let plan = format!("{:?}", it.cluster.ask("beta", ControlRequest::Plan { text }));
+        assert!(plan.contains("stop web on alpha"), "{steps:?}: {plan}");
+    }
+}
+
+#[test]
+fn a_new_member_and_the_unmanaged_one_that_it_replaces_do_not_wait_for_each_other() {
+    let group = |first, rest| {
+        format!(
+            "[resources.{first}]\nagent = 'ocf:test:app'\n[resources.app]\nagent = 'ocf:test:app'\n\
+        [groups.all]\nmembers = ['{first}', 'app']\n{rest}\n"
+        )
+    };
+    let mut cluster = Cluster::idle(THREE, &group("old", "params.x = 1"));
+    for text in [group("old", "params.x = 1\nmanaged = false"), group("new", "params.x = 2")] {
+        cluster.request("beta", apply(&file(THREE, &text)));
+        cluster.pass(Duration::from_secs(20));
+    }
+    assert!(cluster.place("new").is_some(), "{}", cluster.last_events(60));
+}
+
+#[test]
 fn a_change_waits_for_a_slow_probe() {
     let mut it = Scenario::after(true, &[StopByHand, Hang("gamma")]);
     it.parameter = 1;

@@ -182,13 +182,13 @@ fn deleted_on(place: &str) -> (Cluster, String) {
 fn a_deleted_service_starts_under_another_name_only_when_its_end_is_confirmed() {
     let (mut cluster, rest) = deleted_on("alpha");
     cluster.change_file("beta", &(rest + &service("web").replace("resources.web", "resources.site")));
-    for confirms in [None, Some("web")] {
+    for confirms in [false, true] {
         cluster.pass(Duration::from_secs(400));
         assert_eq!(cluster.ordered("beta", "start site"), 0, "{}", cluster.last_events(40));
         let site = cluster.summary("beta").resources.into_iter().find(|it| it.name.as_str() == "site");
         assert!(site.unwrap().note.is_some_and(|it| it.starts_with("must wait: ") && it.contains("web")));
-        cluster.running.retain(|(_, name)| confirms.is_none() || name != "web");
-        cluster.change("beta", cleanup(confirms));
+        cluster.running.retain(|(_, name)| !confirms || name != "web");
+        cluster.change("beta", if confirms { confirm_stopped("web", "alpha") } else { cleanup(Some("web")) });
     }
     cluster.failing.clear();
     cluster.rest("beta");

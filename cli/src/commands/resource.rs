@@ -290,7 +290,11 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
         RunningCommand::Cleanup { resource, on: node, confirm_stopped, how } => {
             let what = resource.as_ref().map_or("all resources".to_owned(), ToString::to_string);
             let place = node.as_ref().map_or(String::new(), |node| format!(" on {node}"));
-            let done = format!("the failures of {what}{place} are deleted, and the state is checked again");
+            let done = if confirm_stopped {
+                format!("the stop of {what}{place} is confirmed")
+            } else {
+                format!("the failures of {what}{place} are deleted, and the state is checked again")
+            };
             let mut expected = ExpectedResult::Well;
             if let Some(resource) = &resource {
                 let status = client.request_status()?;

@@ -53,18 +53,19 @@ impl Cib {
         }
     }
 
-    /// Returns the failed instances whose end only a stop shows, if none follows: they are removed and unmanaged, or
+    /// Returns the instances whose end only a stop shows, if none follows: they are removed and unmanaged, or
     /// blocked, as with `multiple-active = "block"`. No probe can end this state, so an operator can confirm the stop.
     pub(super) fn missing_stops(&self, name: &ResourceId, node: &NodeId) -> Vec<ResourceId> {
         let is_abandoned = self.is_stopping(name) && self.cluster().is_unmanaged(node, name);
         let is_blocked = |it: &History| {
             it.has_weak_check
+                && it.activity() == Activity::Doubtful
                 && it.pending.is_empty()
                 && it.last_record().is_some_and(|last| last.report.name == OperationName::Monitor)
                 && self.online_incarnation(node).is_some()
         };
-        let failed = self.status.nodes.instances(name, node).filter(|(_, it)| it.activity() == Activity::Doubtful);
-        failed
+        let known = self.status.nodes.instances(name, node).filter(|(_, it)| !it.records.is_empty());
+        known
             .filter(|(_, it)| is_abandoned && it.last_seen.needs_stop() || is_blocked(it))
             .map(|(id, _)| id.clone())
             .collect()

@@ -196,6 +196,16 @@ fn a_deleted_service_starts_under_another_name_only_when_its_end_is_confirmed() 
 }
 
 #[test]
+fn the_end_of_a_deleted_service_can_be_confirmed_before_a_monitor_fails() {
+    let (mut cluster, _) = deleted_on("alpha");
+    cluster.running.retain(|(_, name)| name != "web");
+    cluster.change("beta", confirm_stopped("web", "alpha"));
+    cluster.pass(Duration::from_secs(400));
+    let risks = cluster.summary("beta").risks;
+    assert!(!risks.iter().any(|it| it.text.contains("--on alpha")), "{risks:?}");
+}
+
+#[test]
 fn a_deleted_service_does_not_keep_others_from_being_probed() {
     let (mut cluster, _) = deleted_on("far");
     THREE.iter().for_each(|name| cluster.kill_daemon(name));

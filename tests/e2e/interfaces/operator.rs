@@ -238,7 +238,7 @@ pub fn start_by_hand_with_other_parameters() -> Result<(), String> {
         let steps = [
             "paceline resource disable web --wait && paceline resource unmanage web --wait && touch gone.zero",
             "paceline resource update web F=one && paceline resource manage web && paceline wait",
-            "paceline status | grep 'may run with another definition'",
+            "paceline status | grep 'was unmanaged on .*, and a change'",
             "for node in alpha beta gamma; do paceline resource cleanup web --on $node --confirm-stopped; done",
             "test ! -e stopped && paceline resource enable web --wait",
             "paceline resource unmanage web --wait && paceline resource update web F=half && paceline wait",

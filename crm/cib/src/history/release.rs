@@ -176,14 +176,14 @@ impl Cib {
 
     /// Prepares a preview after a release: services with an old definition get their results from `before`. Their
     /// probes are expected to find them so, and the last known state does not show that a restart is due.
+    /// A roll-out knows this without results.
     pub fn assume_unchanged_by_hand(&mut self, before: &Cib) {
-        for (node, status) in self.status.nodes.iter_mut() {
-            for (id, history) in
-                status.resources.select_mut(|_, it| it.released && it.is_redefined && it.is_unconfirmed())
+        for (node, id) in &before.cluster().unmanaged_services(History::may_run) {
+            if self.history(node, id).is_some_and(|it| it.released && it.is_redefined && it.is_unconfirmed())
+                && crate::roll_out_of(self, id).is_none()
+                && let Some(known) = before.history(node, id)
             {
-                if let Some(known) = before.history(node, id) {
-                    history.records.clone_from(&known.records);
-                }
+                self.existing_history(node, id).records.clone_from(&known.records);
             }
         }
     }

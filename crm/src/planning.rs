@@ -31,7 +31,7 @@ mod unprobed;
 mod validation;
 
 pub(crate) use call::build_single_call;
-pub(crate) use dependency::{depends_on, unwanted_services};
+pub(crate) use dependency::{unwanted_services, wants_promotion};
 pub(crate) use instances::{CloneState, Instance, compare_definitions, min_healthy_ms, read_clones};
 pub(crate) use later::append_graph;
 pub(crate) use secret_access::secret_access;
@@ -155,7 +155,7 @@ fn complete_schedule(
         graph: Arc::new(graph),
         continues: answer.continues,
         reasons: placement_reasons(&answer),
-        intended: intended_stops(facts, &answer),
+        intended: intended_stops(situation.cib, facts, &answer),
         blocked_starts: blocked_starts(&answer),
         wait_reasons: blocked_by_maintenance(&answer).chain(held.blocked).collect(),
         standby: standby_nodes(facts),
@@ -229,7 +229,7 @@ fn placement(answer: &answer::Schedule) -> BTreeMap<ResourceId, Vec<TargetPlace>
 }
 
 /// Returns the primitives that run nowhere because an operator wants this.
-fn intended_stops(facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<ResourceId> {
+fn intended_stops(cib: &Cib, facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<ResourceId> {
     let placed = answer.placements.iter().filter(|placed| placed.node.is_some());
     let placed: BTreeSet<ResourceId> = placed.filter_map(|placed| configured_name(&placed.resource)).collect();
     let mut intended: BTreeSet<ResourceId> = BTreeSet::new();
@@ -242,9 +242,15 @@ fn intended_stops(facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<Reso
         let is_disabled = |named: &str| {
             facts.resource_named(named).is_some_and(|at| facts[at].meta.target_role == Some(Role::Stopped))
         };
+        let stays_unpromoted = |named: &str| {
+            let first = facts.resource_named(named).and_then(|at| facts.primitives(at).first().copied());
+            first.is_some_and(|at| !wants_promotion(cib, facts, at))
+        };
         let explains = |reason: &Reason| match reason {
-            Reason::Ticket { .. } | Reason::StopAll => true,
+            Reason::StopAll => true,
+            Reason::Ticket { ticket, .. } => !cib.wants_ticket(ticket),
             Reason::PrimaryNowhere { primary, .. } => is_intended(primary),
+            Reason::NonePromoted { primary, .. } => stays_unpromoted(primary),
             _ => false,
         };
         let stopped = answer.placements.iter().filter(|stopped| stopped.node.is_none());
@@ -255,7 +261,8 @@ fn intended_stops(facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<Reso
         let waits = |change: &&answer::Change| match change.because.as_deref() {
             Some(Reason::Follows { resource, event, .. }) => {
                 let waits = matches!(event, ResourceEvent::CannotStart | ResourceEvent::CannotBePromoted);
-                change.blocked && waits && is_intended(resource)
+                let lacks_role = || matches!(event, ResourceEvent::CannotBePromoted) && stays_unpromoted(resource);
+                change.blocked && waits && (is_intended(resource) || lacks_role())
             }
             _ => false,
         };

@@ -91,6 +91,9 @@ fn force_quorum(how: RunOptions, fence: bool, context: &Context<'_>) -> Result<(
             .push_str("Only the cluster file is left: standby, disabled resources, moves and attributes are lost.\n");
         meaning.push_str("Revoked certificates become valid: revoke them again, or restore a backup instead.\n");
     }
+    if client.request_config().is_ok_and(|it| !it.written.constraints.tickets.is_empty()) {
+        meaning.push_str("This site loses its tickets: grant them again if no other site has them.\n");
+    }
     if fence && !given_up.is_empty() {
         meaning.push_str(&format!("No service is started before these nodes are switched off: {away}.\n"));
     } else if !given_up.is_empty() {

@@ -185,6 +185,8 @@ pub enum RiskKind {
     RunsTwice,
     /// A standby of a database does not replicate, or none can be promoted.
     Replication,
+    /// This site has lost a ticket that no operator has revoked.
+    Ticket,
     /// A kind that was added in a later release.
     #[serde(other)]
     Other,
@@ -192,7 +194,7 @@ pub enum RiskKind {
 
 impl RiskKind {
     /// All kinds that this release knows.
-    pub const ALL: [RiskKind; 21] = [
+    pub const ALL: [RiskKind; 22] = [
         RiskKind::Address,
         RiskKind::Alert,
         RiskKind::Arbiter,
@@ -214,6 +216,7 @@ impl RiskKind {
         RiskKind::Resource,
         RiskKind::RunsTwice,
         RiskKind::Replication,
+        RiskKind::Ticket,
     ];
 
     /// Returns the name of the kind in metrics and documents.
@@ -241,6 +244,7 @@ impl RiskKind {
             RiskKind::Resource => "resource",
             RiskKind::RunsTwice => "runs-twice",
             RiskKind::Replication => "replication",
+            RiskKind::Ticket => "ticket",
             RiskKind::Other => "other",
         }
     }

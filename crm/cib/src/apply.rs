@@ -8,8 +8,8 @@ use crate::{
     ProposedFile, roll_out, secret,
 };
 use api::control::{Refusal, Revocation};
-use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, ResourceList, TicketEdit};
-use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId, TargetRole, Ticket};
+use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, ResourceList};
+use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId, TargetRole};
 use fencing::{FencingAttempt, FencingRequest, HistoryEntry, OffReport, OnAttempt, OnPurpose, UnfencingMode};
 use membership::Incarnation;
 use resource_agents::ActionReport;
@@ -205,7 +205,7 @@ impl Nodes {
 
 impl<'c> Cluster<'c> {
     /// Returns a member of the ring that can run services, and is fenced unless it joins in time.
-    fn unseen_node_to_fence(self) -> Option<&'c NodeId> {
+    pub(crate) fn unseen_node_to_fence(self) -> Option<&'c NodeId> {
         let nodes = self.config.ring_nodes().map(|node| &node.name).filter(|node| !self.is_vote_only(node));
         let mut unseen = nodes.filter(|node| self.nodes[*node].state == NodeState::Unseen);
         unseen.next().filter(|_| self.fences_unseen_nodes())
@@ -531,7 +531,8 @@ impl Cib {
         require_quorum(context, "nothing was changed")?;
         self.check_override(edit)?;
         let stable = self.status.clear_losses(edit);
-        if !edit.apply_to(&mut self.durable.overrides) {
+        let was_lost = matches!(edit, OverrideEdit::Ticket { ticket, .. } if self.durable.lost_tickets.remove(ticket));
+        if !edit.apply_to(&mut self.durable.overrides) && !was_lost {
             return Ok(stable);
         }
         self.create_version(context);
@@ -577,40 +578,6 @@ impl Cib {
             return Err(RefusedChange::new(Refusal::Conflict, "another rebalance is in progress", hint));
         }
         moves.iter().flat_map(|it| [&it.from, &it.to]).try_for_each(|node| self.cluster().check_node(node))
-    }
-
-    /// Checks a ticket change. Only tickets that the cluster file uses can be granted, which catches typing errors; any
-    /// ticket can be revoked, once all nodes were seen or fenced.
-    fn check_ticket_edit(&self, ticket: &str, edit: TicketEdit) -> Result<(), RefusedChange> {
-        let refuse =
-            |message: String| Err(RefusedChange::new(Refusal::Invalid, message, Some("see: paceline ticket list")));
-        match edit {
-            // Quorum may have been forced on such a node, and the ticket granted there. Its fencing ends the ticket.
-            TicketEdit::Revoke => self.cluster().unseen_node_to_fence().map_or(Ok(()), |node| {
-                let message = format!("ticket {ticket} was not revoked: {node} was not seen yet, and may still use it");
-                let hint =
-                    format!("try again when it has joined or is fenced; if it is off: paceline fencing confirm {node}");
-                Err(RefusedChange::new(Refusal::Unavailable, message, Some(&hint)))
-            }),
-            TicketEdit::Standby | TicketEdit::Activate if self.has_ticket(ticket).is_some() => Ok(()),
-            TicketEdit::Standby | TicketEdit::Activate => refuse(format!("this site does not have ticket {ticket}")),
-            TicketEdit::Grant => {
-                let named = &self.config.written.constraints.tickets;
-                if named.iter().any(|rule| rule.ticket == ticket) {
-                    return Ok(());
-                }
-                let near = config::nearest_name(ticket, named.iter().map(|rule| rule.ticket.as_str()));
-                let hint = near.map_or("see: paceline ticket list".to_owned(), |name| format!("did you mean {name}?"));
-                let message = format!("ticket {ticket} is not used in the cluster file");
-                Err(RefusedChange::new(Refusal::NotFound, message, Some(&hint)))
-            }
-        }
-    }
-
-    /// Returns a ticket that was granted to this site, unless all nodes may have been off since.
-    #[must_use]
-    pub fn has_ticket(&self, ticket: &str) -> Option<Ticket> {
-        self.durable.overrides.tickets.get(ticket).copied().filter(|_| self.status.had_quorum)
     }
 
     fn request_restart(

@@ -19,6 +19,7 @@ mod resource_map;
 mod roll_out;
 mod secret;
 mod status;
+mod ticket;
 
 pub use active_override::ActiveOverride;
 pub use apply::{Applied, ChangeNews, ChangeOrigin, ViewContext};
@@ -167,6 +168,9 @@ pub struct Durable {
     /// Roll-outs that are in progress or paused, or were rolled back.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub roll_outs: RollOuts,
+    /// Tickets that a cold start or forced quorum has removed, until an operator grants or revokes them.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub lost_tickets: BTreeSet<String>,
 }
 
 impl Durable {
@@ -202,6 +206,7 @@ impl Durable {
             last_incident: 0,
             removed: Vec::new(),
             roll_outs: BTreeMap::new(),
+            lost_tickets: BTreeSet::new(),
             service_names: ServiceNames::default(),
             reboots: Reboots::default(),
             jobs: BTreeMap::new(),

@@ -39,13 +39,6 @@ impl Controller {
 
     /// Begins the term of a view that has become quorate, unless it had quorum before.
     pub(super) fn begin_quorum(&mut self) {
-        for ticket in self.cib.durable.overrides.tickets.keys().filter(|_| !self.cib.status.had_quorum) {
-            let text = format!(
-                "this site no longer has ticket {ticket}, because all its nodes may have been off. If no other site has \
-                 it: paceline ticket grant {ticket}"
-            );
-            self.outputs.push(ControllerOutput::Event(EventKind::Alert, None, text));
-        }
         self.has_started_cold |= !self.cib.status.had_quorum && self.founding != Some(Founding::Init);
         let ControllerPhase::Synced(synced) = &mut self.phase else { return };
         if self.cib.durable.generation.term.view != synced.view.ring.number {

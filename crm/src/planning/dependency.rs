@@ -17,34 +17,38 @@ pub(super) struct Dependency {
     pub(super) is_local: bool,
     /// `true` if the dependent is a running clone, all of which restarts with any instance of the primary.
     pub(super) restarts_all: bool,
+    /// `false` for a preference, an optional order, and an anti-colocation.
+    is_mandatory: bool,
 }
 
 pub(super) fn dependencies(facts: &Facts<'_>, constraints: &Constraints) -> Vec<Dependency> {
-    let relate = |primary, dependent, is_local, restarts_all| Dependency {
+    let relate = |primary, dependent, is_local, restarts_all, is_mandatory| Dependency {
         primary: facts.top_level(primary),
         dependent: facts.top_level(dependent),
         is_local,
         restarts_all,
+        is_mandatory,
     };
     let colocations = constraints.colocations.iter().map(|it| {
-        relate(it.primary, it.dependent, it.score.is_mandatory() && it.primary_role != Some(Role::Promoted), false)
+        let is_mandatory = it.score.is_mandatory();
+        relate(it.primary, it.dependent, is_mandatory && it.primary_role != Some(Role::Promoted), false, is_mandatory)
     });
     let orders = constraints.orders.iter().filter(|it| it.symmetry != OrderSymmetry::Inverse).map(|it| {
         let restarts = (it.first_task, it.kind, it.symmetry, it.enough)
             == (Task::Start, OrderKind::Mandatory, OrderSymmetry::Symmetric, None);
         let then = &facts[it.then];
         let is_whole = then.is_clone() && !then.meta.interleave && then.role.is_running();
-        relate(it.first, it.then, restarts, restarts && is_whole)
+        relate(it.first, it.then, restarts, restarts && is_whole, it.kind == OrderKind::Mandatory)
     });
     let sets = constraints.gatherings.iter().flat_map(|it| it.firsts.iter().map(move |first| (*first, &it.thens)));
-    let sets = sets.flat_map(|(first, thens)| thens.iter().map(move |then| relate(first, *then, false, false)));
+    let sets = sets.flat_map(|(first, thens)| thens.iter().map(move |then| relate(first, *then, false, false, true)));
     colocations.chain(orders).chain(sets).collect()
 }
 
-/// Returns `true` if a resource belongs to the top-level resource of `primary`, or depends on it in any way.
-pub(crate) fn depends_on(facts: &Facts<'_>, resource: ResourceIx, primary: ResourceIx) -> bool {
+/// Returns `true` if a resource belongs to the top-level resource of `primary`, or needs it by mandatory constraints.
+fn depends_on(facts: &Facts<'_>, resource: ResourceIx, primary: ResourceIx) -> bool {
     let all = dependencies(facts, &scheduler::constraint::resolve(facts));
-    reachable(facts.top_level(primary), &all, |_| true).contains(&facts.top_level(resource))
+    reachable(facts.top_level(primary), &all, |it| it.is_mandatory).contains(&facts.top_level(resource))
 }
 
 /// Returns `top`, and all that depend on it through the selected dependencies.
@@ -59,6 +63,16 @@ pub(super) fn reachable(
         next.extend(dependents.filter(|it| found.insert(*it)));
     }
     found
+}
+
+/// Returns `false` if the operator keeps a primitive unpromoted, with its target role or a ticket.
+pub(crate) fn wants_promotion(cib: &Cib, facts: &Facts<'_>, at: ResourceIx) -> bool {
+    let wants_tickets = || {
+        let rules = scheduler::constraint::resolve(facts).tickets;
+        rules.iter().filter(|it| depends_on(facts, at, it.resource)).all(|it| cib.wants_ticket(&it.ticket))
+    };
+    facts[at].meta.target_role != Some(Role::Unpromoted)
+        && (cib.config.written.constraints.tickets.is_empty() || wants_tickets())
 }
 
 /// Returns the primitives that the operator keeps from serving: they are disabled, lack their ticket, or need such a
@@ -76,7 +90,7 @@ pub(crate) fn unwanted_services(cib: &Cib, wall_ms: u64) -> BTreeSet<ResourceId>
     };
     let mut next = Vec::from_iter(facts.all_resources().filter(|it| facts[*it].is_primitive()).filter(is_held));
     let constraints = scheduler::constraint::resolve(facts);
-    let tickets = constraints.tickets.iter().filter(|it| cib.has_ticket(&it.ticket).is_none_or(|it| it.standby));
+    let tickets = constraints.tickets.iter().filter(|it| !cib.wants_ticket(&it.ticket));
     next.extend(tickets.flat_map(|it| facts.primitives(it.resource)));
     let colocations =
         constraints.colocations.iter().filter(|it| it.score.is_mandatory()).map(|it| (it.primary, it.dependent));

@@ -4,8 +4,8 @@ use super::{is_disabled, is_managed};
 use crate::schedule::Schedule;
 use api::summary::InstanceCount;
 use cib::Cib;
+use config::ResourceId;
 use config::written::possible_values;
-use config::{ResourceId, Role};
 use scheduler::facts::Facts;
 
 /// Returns the `clone-max` of the clone of a primitive, unless it just runs on every node.
@@ -43,12 +43,7 @@ pub(super) fn wanted_instances(
         });
         (places.len() + unplaced.count()).max(1)
     });
-    let has_tickets = || {
-        let rules = scheduler::constraint::resolve(now).tickets;
-        let mut tickets = rules.iter().filter(|it| crate::planning::depends_on(now, at, it.resource));
-        tickets.all(|it| cib.has_ticket(&it.ticket).is_some_and(|ticket| !ticket.standby))
-    };
-    let promotes = now[clone].is_promotable() && now[at].meta.target_role != Some(Role::Unpromoted) && has_tickets();
+    let promotes = now[clone].is_promotable() && crate::planning::wants_promotion(cib, now, at);
     let promoted = usize::try_from(now[clone].meta.promoted_max).ok().filter(|_| promotes).unwrap_or(0);
     InstanceCount { instances, promoted: promoted.min(instances) }
 }

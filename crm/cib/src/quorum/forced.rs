@@ -130,7 +130,7 @@ impl Cib {
         // They may keep a remote node from resetting itself, until it reports its watchdog in the new epoch.
         self.status.fencing.armed.retain(|node, _| forced.nodes.contains(node));
         // They may have revoked a ticket, so that another site has it now.
-        self.durable.overrides.tickets.clear();
+        self.lose_tickets();
         self.durable.forced = (!forced.given_up.is_empty()).then(|| forced.clone());
         let left = Electorate::from_config(&self.config).restricted_to(|node| forced.nodes.contains(node));
         self.set_roll(VoterRoll::new(Electorate { external: 0, arbiter: None, ..left }));

@@ -44,7 +44,7 @@ impl Cib {
         self.durable.generation = Generation { term, index: 0 };
         if !std::mem::replace(&mut self.status.had_quorum, true) {
             // All nodes may have been off, so another site may have the tickets now.
-            self.durable.overrides.tickets.clear();
+            self.lose_tickets();
         }
         self.distrust_remote_nodes();
         self.move_unstored_fencings();

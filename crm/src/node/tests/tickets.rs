@@ -3,6 +3,8 @@
 use super::THREE;
 use super::cluster::{Cluster, node, service};
 use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::health::{is_down, sorted_problems};
+use api::risk::RiskKind;
 use api::{OverrideEdit, TicketEdit};
 use std::time::Duration;
 
@@ -141,14 +143,7 @@ fn a_site_that_stopped_as_a_whole_has_no_ticket_until_it_is_granted_again() {
         assert!(cluster.place("web").is_some(), "without {name}");
     }
     // If all fail at once, another site may have received the ticket in the meantime.
-    for name in THREE {
-        cluster.power_off(name);
-    }
-    for name in THREE {
-        cluster.boot(name);
-    }
-    cluster.join(&[THREE]);
-    cluster.pass(Duration::from_secs(60));
+    start_cold(&mut cluster);
     assert!(cluster.place("web").is_none() && cluster.place("free").is_some());
     assert!(
         cluster.logged("alpha", api::event::EventKind::Alert).iter().any(|text| text.contains("ticket grant here"))
@@ -156,4 +151,63 @@ fn a_site_that_stopped_as_a_whole_has_no_ticket_until_it_is_granted_again() {
     assert!(matches!(say(&mut cluster, "here", TicketEdit::Activate), ControlResponse::Refused { .. }));
     assert!(changed(&say(&mut cluster, "here", TicketEdit::Grant)));
     assert!(cluster.place("web").is_some());
+}
+
+fn start_cold(cluster: &mut Cluster) {
+    THREE.iter().for_each(|name| cluster.power_off(name));
+    THREE.iter().for_each(|name| cluster.boot(name));
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(60));
+}
+
+#[test]
+fn a_service_is_down_until_its_lost_ticket_is_granted_or_revoked() {
+    let policies = ["stop", "demote", "fence"].into_iter();
+    for (policy, edit) in policies.flat_map(|it| [(it, TicketEdit::Grant), (it, TicketEdit::Revoke)]) {
+        let mut cluster = started(&format!("loss-policy = \"{policy}\"\n"));
+        say(&mut cluster, "here", TicketEdit::Grant);
+        for _ in 0..2 {
+            start_cold(&mut cluster);
+            let summary = cluster.summary("beta");
+            assert!(is_down(&summary.resources[0]), "{policy}: {summary:#?}");
+            assert!(summary.risks.iter().map(|it| it.kind).eq([RiskKind::Ticket]), "{policy}: {summary:#?}");
+        }
+        assert!(changed(&say(&mut cluster, "here", edit)));
+        assert_eq!(cluster.place("web").is_some(), edit == TicketEdit::Grant);
+        assert_eq!(sorted_problems(&cluster.summary("beta")), [], "{policy}");
+    }
+}
+
+#[test]
+fn nobody_misses_a_ticket_that_was_in_standby() {
+    let mut cluster = started("");
+    say(&mut cluster, "here", TicketEdit::Grant);
+    say(&mut cluster, "here", TicketEdit::Standby);
+    start_cold(&mut cluster);
+    assert_eq!(sorted_problems(&cluster.summary("beta")), []);
+}
+
+#[test]
+fn what_needs_the_promoted_role_is_stopped_on_purpose_without_the_ticket() {
+    let rest = "[resources.many]\nagent = 'ocf:test:Dummy'\n[clones.all]\nresource = 'many'\npromotable = true\n\
+                [[ticket]]\nticket = 'here'\nresource = 'all'\nrole = 'promoted'\n\
+                [[colocation]]\ndependent = 'web'\nprimary = 'all'\nprimary-role = 'promoted'\n\
+                [[order]]\nfirst = 'all'\nfirst-action = 'promote'\nthen = 'late'\nthen-action = 'start'\n";
+    let mut cluster = Cluster::idle(THREE, &(service("web") + &service("late") + rest));
+    assert_eq!(sorted_problems(&cluster.summary("beta")), []);
+    say(&mut cluster, "here", TicketEdit::Grant);
+    start_cold(&mut cluster);
+    let summary = cluster.summary("beta");
+    assert!(summary.resources.iter().all(is_down), "{summary:#?}");
+}
+
+#[test]
+fn a_preference_for_a_service_without_its_ticket_does_not_excuse_a_missing_primary() {
+    for (score, promoted) in [("50", 1), ("'never'", 1), ("'mandatory'", 0)] {
+        let mut cluster = started(&format!(
+            "[resources.many]\nagent = 'ocf:test:Dummy'\n[clones.all]\nresource = 'many'\npromotable = true\n\
+             [[colocation]]\ndependent = 'all'\ndependent-role = 'promoted'\nprimary = 'web'\nscore = {score}\n"
+        ));
+        assert_eq!(cluster.summary("beta").resources[2].wanted.promoted, promoted, "{score}");
+    }
 }

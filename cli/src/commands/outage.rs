@@ -88,10 +88,8 @@ pub(super) fn confirm_harm(
         return Ok(());
     }
     let lines: String = harm.iter().map(|harm| wrap("  ", harm)).collect();
-    Subject::of_daemon(client)?.confirm(
-        &format!("This ends running jobs, or leaves no promoted instance. Waiting would avoid it:\n{lines}"),
-        "nothing was changed",
-    )
+    Subject::of_daemon(client)?
+        .confirm(&format!("This causes harm that waiting would avoid:\n{lines}"), "nothing was changed")
 }
 
 /// Fails unless the user confirms the fencings that a command would cause. Those that are under way do not count.

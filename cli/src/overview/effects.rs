@@ -54,7 +54,8 @@ impl Effects {
 }
 
 fn find_losses(preview: &Preview) -> Vec<Label> {
-    let fenced = preview.actions.iter().filter_map(|it| it.fences.as_ref());
+    let fenced =
+        preview.actions.iter().filter_map(|it| it.fences.as_ref()).filter(|it| !preview.pending_fencings.contains(*it));
     let mut losses = Vec::from_iter(fenced.map(|node| Label::new(Mark::Bad, format!("{node} is fenced"))));
     losses.extend(
         preview.loses_quorum.then(|| Label::new(Mark::Bad, "The cluster loses quorum: by default, all services stop")),

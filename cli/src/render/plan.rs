@@ -95,7 +95,10 @@ pub(crate) fn describe_doubts(preview: &Preview) -> impl Iterator<Item = String>
 }
 
 /// Describes what the actions of a preview wait for.
-pub(crate) fn describe_waits(Preview { awaited_jobs, unprobed, .. }: &Preview) -> impl Iterator<Item = String> {
+pub(crate) fn describe_waits(preview: &Preview) -> impl Iterator<Item = String> {
+    let Preview { awaited_jobs, unprobed, pending_fencings, .. } = preview;
+    let fencings =
+        pending_fencings.iter().map(|it| format!("fencing of {it} is pending: starts wait until it is confirmed off"));
     let probes = unprobed.first().map(|_| {
         let names = api::join_names(unprobed);
         format!(
@@ -103,7 +106,11 @@ pub(crate) fn describe_waits(Preview { awaited_jobs, unprobed, .. }: &Preview) -
              related service stops before they have replied"
         )
     });
-    awaited_jobs.iter().map(|(job, node)| format!("some steps wait for job {job} on {node}")).chain(probes)
+    awaited_jobs
+        .iter()
+        .map(|(job, node)| format!("some steps wait for job {job} on {node}"))
+        .chain(probes)
+        .chain(fencings)
 }
 
 /// Formats the expected length of an interruption.

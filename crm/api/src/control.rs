@@ -836,6 +836,9 @@ pub struct Preview {
     /// Services that do not run, or have no promoted instance, and would afterwards.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub restored: BTreeSet<ResourceId>,
+    /// Nodes whose fencing is pending, if starts or promotions wait for it.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub pending_fencings: BTreeSet<NodeId>,
     /// Moves of a rebalance, in their order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub moves: Vec<PlannedMove>,
@@ -879,6 +882,8 @@ pub enum OutageKind {
     NoSuccessor,
     /// More instances are down than `max-unavailable` allows.
     TooFew,
+    /// The resource stops or is demoted at once, but returns only after a pending fencing.
+    AwaitsFencing,
 }
 
 impl std::fmt::Display for Outage {
@@ -888,6 +893,7 @@ impl std::fmt::Display for Outage {
             OutageKind::Stays => "cannot move",
             OutageKind::Demoted | OutageKind::NoSuccessor => "loses its promoted instance",
             OutageKind::TooFew => "loses too many instances",
+            OutageKind::AwaitsFencing => "stays down for an unknown time",
         };
         let colon = if self.because.is_empty() { "" } else { ": " };
         write!(f, "{} {loss}{colon}{}", self.resource, self.because)
@@ -895,12 +901,14 @@ impl std::fmt::Display for Outage {
 }
 
 impl Preview {
-    /// Describes the harm that an operator can avoid by waiting: for a job to end, or for a replica to catch up.
+    /// Describes the harm that an operator can avoid by waiting: for a job, a fencing, or a replica that lags.
     #[must_use]
     pub fn avoidable_harm(&self) -> Vec<String> {
         let jobs = self.jobs.iter().map(|(job, node)| format!("job {job} is running on {node}"));
         let roles = self.outages.iter().filter(|it| it.kind == OutageKind::NoSuccessor);
-        jobs.chain(roles.map(|it| format!("no other instance of {} can be promoted yet", it.resource))).collect()
+        let roles = roles.map(|it| format!("no other instance of {} can be promoted yet", it.resource));
+        let down = self.outages.iter().filter(|it| it.kind == OutageKind::AwaitsFencing);
+        jobs.chain(roles).chain(down.map(ToString::to_string)).collect()
     }
 }
 

@@ -4,6 +4,7 @@ pub(super) mod command_preview;
 mod disruption;
 mod forecast;
 mod interruption;
+mod pending_fencing;
 pub(super) mod rebalance;
 pub(super) mod roll_out;
 pub(super) mod scheduler_request;

@@ -138,6 +138,7 @@ fn describe_effects(client: &mut Client, nodes: &[NodeId]) -> Result<String, Fai
             _ => format!("{} (CANNOT MOVE: {})", it.resource, it.because),
         });
         let again = arrived.first().map(|_| format!("again if moved there: {}", api::join_names(&arrived)));
+        let lost = lost.chain(preview.loses_quorum.then(|| "CANNOT REBOOT: the cluster would lose quorum".to_owned()));
         let services: Vec<String> = moved.chain(lost).chain(again).collect();
         arrived.extend(preview.interruptions.iter().map(|it| it.resource.clone()));
         let text = if services.is_empty() { "no service".to_owned() } else { services.join(", ") };

@@ -138,7 +138,8 @@ pub(crate) fn check_reboot(situation: &Situation<'_>, mut reboots: Reboots) -> R
     let reason =
         roll_out.map_or_else(|| preview.avoidable_harm().join(", "), |(clone, _)| format!("{clone} has a roll-out"));
     // Other services may stop only for lack of a promoted instance, or of one that restarts.
-    let may_pass = roll_out.is_some() || preview.outages.iter().any(|it| it.kind == OutageKind::NoSuccessor);
+    let may_pass = roll_out.is_some()
+        || preview.outages.iter().any(|it| matches!(it.kind, OutageKind::NoSuccessor | OutageKind::AwaitsFencing));
     let why = match (preview.outages.first().filter(|_| !may_pass), reason) {
         (Some(it), _) if it.kind == OutageKind::Stops => format!("{} would stop: {}", it.resource, it.because),
         (Some(outage), _) => outage.to_string(),

@@ -52,6 +52,7 @@ pub(super) fn preview_to_end(now: &Situation<'_>, after: &Situation<'_>, first: 
             all.outages.push(outage);
         }
     }
+    super::pending_fencing::add_pending_fencings(now.cib, after.cib, &whole.graph, &mut all);
     all
 }
 

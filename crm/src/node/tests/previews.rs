@@ -149,3 +149,21 @@ fn a_start_after_a_cleanup_restarts_a_dependent_that_is_not_probed_yet() {
     cluster.pass(Duration::from_secs(10));
     assert_eq!(["start db", "start web"].map(|it| cluster.ordered("alpha", it)), [2, 2]);
 }
+
+#[test]
+fn a_restart_lasts_as_long_as_a_fencing_fails() {
+    let mut cluster =
+        Cluster::idle(THREE, &(service("db") + "prefer.gamma = 50\n" + &service("web") + "prefer.alpha = 50\n"));
+    cluster.fencing_fails = u32::MAX;
+    cluster.lose("gamma");
+    cluster.pass(Duration::from_secs(10));
+    let preview = foresee(&mut cluster, PreviewCommand::Restart(resource("web").into()));
+    assert_eq!(preview.avoidable_harm(), ["web stays down for an unknown time: fencing of gamma is pending"]);
+    assert!(preview.interruptions.is_empty() && preview.restored.is_empty(), "{preview:?}");
+
+    cluster.ask("beta", ControlRequest::Restart { resource: resource("web").into() });
+    cluster.pass(Duration::from_secs(10));
+    assert_eq!(cluster.place("web"), None);
+    let preview = foresee(&mut cluster, PreviewCommand::ConfirmFenced(node("gamma")));
+    assert_eq!(preview.restored, ["db", "web"].map(resource).into(), "{preview:?}");
+}

@@ -4,6 +4,9 @@
 // Time without an update after which a page counts as old. The console sends one each second.
 const SILENCE_MS = 8000;
 
+// Time between the updates of a hidden page, whose tab still shows the headline.
+const HIDDEN_PAUSE_MS = 4000;
+
 // Gives `target` the content of `source`. Unchanged elements stay, so they keep focus, selection and scroll position.
 function merge(target, source) {
   const sources = [...source.childNodes];
@@ -100,11 +103,27 @@ function activatePage(server) {
   document.querySelectorAll("textarea").forEach((editor) => activateEditor(server, editor));
 }
 
+// A browser opens at most six connections to one host. So only visible pages keep theirs; others connect for one update.
+function followStream(path, show, onerror) {
+  let stream, timer;
+  const reconnect = () => {
+    stream?.close();
+    clearTimeout(timer);
+    timer = setTimeout(() => {
+      stream = Object.assign(new EventSource(path), { onmessage, onerror });
+    }, document.hidden ? HIDDEN_PAUSE_MS : 0);
+  };
+  const onmessage = (event) => {
+    show(event.data);
+    if (document.hidden) reconnect();
+  };
+  document.addEventListener("visibilitychange", reconnect);
+  reconnect();
+}
+
 if (!window.cockpit) {
   activatePage({
-    follow(path, show, onerror) {
-      Object.assign(new EventSource(path), { onmessage: (event) => show(event.data), onerror });
-    },
+    follow: followStream,
     post: async (path, body) => (await fetch(path, { method: "POST", body })).text(),
     reload: () => location.reload(),
   });

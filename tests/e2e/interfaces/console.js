@@ -98,6 +98,17 @@ async function main() {
   await press("Close");
   await page.waitForFunction(() => document.querySelector("textarea")?.value.match(/first line[^]*of configuration 3/));
 
+  // More tabs than the browser has connections. Playwright shows all pages, so `hidden` is simulated.
+  const tabs = [];
+  while (tabs.length < 7) {
+    tabs.unshift(await context.newPage());
+    await tabs[0].addInitScript(() => Object.defineProperty(document, "hidden", { value: true }));
+    await tabs[0].goto(link);
+    await tabs[0].evaluate(() => (document.title = "old"));
+  }
+  for (const tab of tabs) await tab.waitForFunction(() => document.title.includes(" · "));
+  for (const tab of tabs) await tab.close();
+
   // Another site, and another name for this host.
   const origin = new URL(link).origin;
   const request = (headers) => page.request.post(`${link}cluster/dialog`, { headers, form: { line: "paceline node standby alpha" } });

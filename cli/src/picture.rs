@@ -171,13 +171,20 @@ impl ResourceBox {
             Kind::Group => " (group)",
             Kind::Clone => " (clone)",
         };
+        let mut has_failure = false;
         // Instances of a clone are one line.
         let mut members: Vec<(&str, Vec<String>)> = Vec::new();
         for part in facts.primitives(at).into_iter().map(|part| &facts[part]) {
             let name = part.base.split(':').next().unwrap_or_default();
             let promoted = |node: NodeIx| part.roles_on.contains(&(node, Role::Promoted));
-            let place =
-                |node: NodeIx| format!("{}{}", facts[node].name, if promoted(node) { " (promoted)" } else { "" });
+            let remark = |node: NodeIx| match () {
+                () if !facts[node].online => " (lost)",
+                () if part.failed => " (failed)",
+                () if promoted(node) => " (promoted)",
+                () => "",
+            };
+            has_failure |= part.on.iter().any(|node| part.failed || !facts[*node].online);
+            let place = |node: NodeIx| format!("{}{}", facts[node].name, remark(node));
             let places = part.on.iter().map(|node| place(*node));
             match members.iter_mut().find(|(known, _)| *known == name) {
                 Some((_, known)) => known.extend(places),
@@ -186,6 +193,7 @@ impl ResourceBox {
         }
         let running = members.iter().filter(|(_, places)| !places.is_empty()).count();
         let style = match running {
+            _ if has_failure => Style::Bad,
             0 => Style::Dim,
             _ if running < members.len() => Style::Warn,
             _ => Style::Good,
@@ -310,16 +318,25 @@ primary = \"web\"
 score = \"never\"
 ";
 
-    fn picture() -> Picture {
+    fn situation() -> Situation {
         let parsed = config::parse(FILE);
         let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
         let situation = Situation::just_started(config.written, 1_700_000_000_000);
-        Picture::new(&simulate_until_idle(&situation).expect("it becomes idle"))
+        simulate_until_idle(&situation).expect("it becomes idle")
+    }
+
+    #[test]
+    fn a_service_of_a_lost_node_is_red() {
+        let mut situation = situation();
+        situation.configuration_mut().properties.clear();
+        scheduler::injection::Injection::NodeFail("beta".to_owned()).apply(&mut situation).expect("it is a node");
+        let dot = Picture::new(&situation).to_dot();
+        assert!(dot.contains(r##"[label="alone\non beta (lost)", color="#c22f2f"]"##), "{dot}");
     }
 
     #[test]
     fn graphviz_gets_places_and_constraints() {
-        let dot = picture().to_dot();
+        let dot = Picture::new(&situation()).to_dot();
         let lines: Vec<&str> = dot.lines().skip(3).map(str::trim).collect();
         let expected = [
             r##""db" [label="db\non alpha", color="#1a7f4b"]"##,
@@ -335,7 +352,7 @@ score = \"never\"
 
     #[test]
     fn links_lead_downwards_and_texts_are_no_markup() {
-        let mut picture = picture();
+        let mut picture = Picture::new(&situation());
         picture.boxes[0].lines.push("<script>\"&".to_owned());
         let svg = picture.to_svg();
         assert!(svg.contains("&#60;script&#62;&#34;&#38;") && !svg.contains("<script"), "{svg}");

@@ -239,6 +239,7 @@ fn untimed_tests() -> Vec<Test> {
         ("incident: reported by a node that was off", Needs::Nothing, incident::reported_by_a_node_that_was_off),
         ("operator: a fencing confirmed by hand", Needs::Nothing, operator::confirmed_by_hand),
         ("questions: explain, check and simulate", Needs::Nothing, explain::of_the_running_cluster),
+        ("questions: obstacles of commands", Needs::Nothing, explain::obstacles),
         ("questions: tickets", Needs::Nothing, explain::tickets),
         ("questions: a file with unsupported settings", Needs::Nothing, explain::beyond),
         ("arbiter: a partition", Needs::Nothing, arbiter::partition),

@@ -95,7 +95,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     } else if args.timeline {
         output.print(&format_timeline(selected, &clock, output.paint));
     } else {
-        output.print(&incident::format_incident(selected, &clock, output.paint));
+        output.print(&incident::format_incident(selected, &all, &clock, output.paint));
     }
     Ok(())
 }

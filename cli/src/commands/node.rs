@@ -91,7 +91,12 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
             (args, Some(NodeMode::Maintenance), "is in maintenance mode: its resources are unmanaged")
         }
         NodeCommand::Online(args) => {
-            let mode = online_mode(&context.connect()?.request_config()?, &args.target);
+            let (mut client, node) = (context.connect()?, &args.target);
+            if client.request_status()?.nodes.iter().any(|it| it.name == *node && it.is_held_by_failure()) {
+                return Err(Failure::refused(format!("a failure keeps {node} in standby (`on-fail = \"standby\"`)"))
+                    .hint(format!("correct its cause, then run: paceline resource cleanup --on {node}")));
+            }
+            let mode = online_mode(&client.request_config()?, node);
             (args, mode, "can run resources")
         }
     };

@@ -9,6 +9,8 @@ use std::ffi::OsString;
 const SYNONYMS: &[(&[&str], &str)] = &[
     (&["plan"], "apply --dry-run"),
     (&["cluster status"], "status"),
+    (&["cluster health"], "health"),
+    (&["config validate"], "validate"),
     (&["resource list", "resource ls", "resource status", "resource show", "resources"], "status --section=resources"),
     (&["node list", "node ls", "node status", "node show", "nodes"], "status --section=nodes"),
     (&["log", "resource logs", "job logs"], "logs"),
@@ -28,6 +30,8 @@ const POINTERS: &[(&[&str], &str)] = &[
     (&["resource stop"], "use: paceline resource disable NAME"),
     (&["resource start"], "use: paceline resource enable NAME"),
     (&["resource unmove", "resource unban"], "use: paceline resource clear NAME"),
+    (&["resource add"], "see: paceline resource create --help"),
+    (&["resource edit"], "use: paceline config edit"),
     (&["resource promote"], "use: paceline resource move NAME NODE"),
     (
         &["cluster maintenance", "maintenance"],
@@ -67,7 +71,7 @@ const POINTERS: &[(&[&str], &str)] = &[
     (&["stonith cleanup", "stonith refresh"], "fence devices keep no failures; see: paceline fencing status"),
     (&["booth"], "grant tickets by hand: paceline ticket grant TICKET"),
     (&["cluster cib"], "use: paceline config draft FILE"),
-    (&["cluster cib-push"], "use: paceline apply FILE"),
+    (&["cluster cib-push", "config apply"], "use: paceline apply FILE"),
     (&["cluster verify"], "use: paceline validate FILE"),
     (&["cluster standby"], "use: paceline node standby NAME"),
     (&["cluster unstandby"], "use: paceline node online NAME"),
@@ -136,13 +140,22 @@ pub(super) fn find_pointer(words: &[OsString]) -> Option<Failure> {
     let name = words.get(count).and_then(|it| it.to_str()).filter(|it| !it.starts_with('-'));
     let given = words[..count + usize::from(name.is_some())].join(" ".as_ref());
     let message = format!("there is no command `{}`", given.display());
-    Some(Failure::usage(message).hint(hint.replace("NAME", name.unwrap_or("NAME"))))
+    // A user who pastes the hint must still get a preview.
+    let preview = if words.iter().any(|it| it == "--dry-run") { " --dry-run" } else { "" };
+    let parts = hint.split("; ").map(|it| it.to_owned() + if it.contains(": paceline") { preview } else { "" });
+    Some(Failure::usage(message).hint(Vec::from_iter(parts).join("; ").replace("NAME", name.unwrap_or("NAME"))))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use clap::error::ErrorKind::{DisplayVersion, MissingRequiredArgument};
+
+    #[test]
+    fn the_hint_for_a_dry_run_changes_nothing() {
+        let failure = find_pointer(&["p", "resource", "stop", "web", "--dry-run"].map(OsString::from));
+        assert!(format!("{failure:?}").contains("paceline resource disable web --dry-run"), "{failure:?}");
+    }
 
     #[test]
     fn a_synonym_becomes_a_valid_command() {

@@ -337,6 +337,9 @@ fn warn_of_disabled(enabled: &[ResourceId], client: &mut Client, context: &Conte
             names.join(" ")
         ));
     }
+    for ResourceSummary { name, .. } in status.resources.iter().filter(|it| it.disabled && enabled.contains(&it.name)) {
+        context.output.note(&format!("{name} is still disabled; to see why: paceline explain {name}"));
+    }
     Ok(())
 }
 

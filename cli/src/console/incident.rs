@@ -20,7 +20,7 @@ pub(super) fn load(client: &mut Client, id: Option<IncidentId>) -> Result<View, 
     let (all, start_ms) = all_incidents(client, events);
     Ok(Box::new(move |now| match id.map(|id| (id, all.iter().find(|it| it.id == id))) {
         None => list(&all, start_ms, now),
-        Some((_, Some(incident))) => content(incident, now.clock),
+        Some((_, Some(incident))) => content(incident, &all, now.clock),
         Some((id, None)) => Content::missing("record of the incident", id),
     }))
 }
@@ -29,11 +29,17 @@ fn span(ms: u64) -> String {
     format_long_span(Duration::from_millis(ms))
 }
 
+/// Returns a link to the last incident whose outage had not ended when this one began.
+fn earlier_outage(incident: &Incident, all: &[Incident]) -> Option<Label> {
+    let (id, outage) = incident.earlier_outages(all).last()?;
+    Some(Label::plain(format!("{} since incident {id}", outage.service)).linked(Place::Incident(id)))
+}
+
 /// Returns the list, newest first. `start_ms` is the start of the daemon, if other nodes may know earlier incidents.
 fn list(all: &[Incident], start_ms: Option<u64>, Moment { summary, clock, .. }: &Moment<'_>) -> Content {
     let row = |it: &Incident| {
         let outage = match it.longest_outage().map(|it| it.down_ms) {
-            None => Label::plain("none measured"),
+            None => earlier_outage(it, all).unwrap_or_else(|| Label::plain("none measured")),
             Some(None) => Label::new(Mark::Bad, "still down"),
             Some(Some(ms)) => Label::plain(span(ms)),
         };
@@ -58,8 +64,8 @@ fn list(all: &[Incident], start_ms: Option<u64>, Moment { summary, clock, .. }: 
     )
 }
 
-/// Returns the page of one incident.
-pub(super) fn content(incident: &Incident, clock: &Clock) -> Content {
+/// Returns the page of one of `all` incidents.
+pub(super) fn content(incident: &Incident, all: &[Incident], clock: &Clock) -> Content {
     let Incident { id, wall_ms, cause, is_open, steps, .. } = incident;
     let took_ms =
         if *is_open { config::to_millis(clock.since(*wall_ms)).max(incident.took_ms) } else { incident.took_ms };
@@ -75,6 +81,7 @@ pub(super) fn content(incident: &Incident, clock: &Clock) -> Content {
         ("Began", Label::plain(clock.second(*wall_ms))),
         ("Took", Label::plain(span(took_ms))),
     ];
+    facts.extend(earlier_outage(incident, all).map(|it| ("Outage", it)));
     facts.extend(incident.reported_by.as_ref().map(|node| ("Reported by", Label::node(node))));
     Content { facts, ..Content::new(headline, draw_timeline(incident, took_ms) + &render(&events)) }
 }

@@ -26,6 +26,7 @@ struct OverviewPart {
     needs: Vec<Need>,
     /// Results of checks, for an overview without needs.
     checks: Vec<Label>,
+    checks_title: &'static str,
     /// HTML of the matrix and of the events.
     matrix: String,
     events: String,
@@ -58,6 +59,7 @@ pub(super) fn content(Moment { overview, summary, clock }: &Moment<'_>, all: boo
     let events = EventList::new(&overview.events.title(clock), overview.events.rows().take(EVENTS), clock);
     let part = OverviewPart {
         needs: overview.needs(clock),
+        checks_title: overview.checks_title(),
         checks: overview.checks(clock),
         matrix: render(&MatrixPart { matrix, folded }),
         events: events.render_with(None),

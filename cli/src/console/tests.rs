@@ -98,7 +98,7 @@ fn texts_of_agents_and_users_are_no_html() {
     };
     let pages = [
         page(&known, |now| overview::content(now, false)),
-        page(&known, |now| incident::content(&serde_json::from_value(one.clone()).unwrap(), now.clock)),
+        page(&known, |now| incident::content(&serde_json::from_value(one.clone()).unwrap(), &[], now.clock)),
         resource_page(&known),
         render(&Confirmation {
             action: &Action::CancelReboots,
@@ -165,4 +165,36 @@ fn a_cleanup_is_not_the_remedy_for_an_unmanaged_service() {
     status["overrides"] = json!([{ "what": "web is unmanaged", "undo": "paceline resource manage web" }]);
     let needs = examples::overview(status, AccessRole::Admin).needs(&clock());
     assert_eq!(needs[0].command.as_deref(), Some("paceline resource manage web"));
+}
+
+#[test]
+fn a_service_that_was_left_running_is_not_called_down() {
+    let mut status = examples::fencing_fails();
+    (status["nodes"][0]["state"], status["fencing"]) = (json!("offline"), json!([]));
+    let overview = examples::overview(status, AccessRole::Admin);
+    assert_eq!(overview.headline(&clock()).text, "web and pg may be down");
+    assert_eq!(overview.needs(&clock())[0].command.as_deref(), Some("paceline cluster start"));
+}
+
+#[test]
+fn no_button_ends_the_standby_after_a_failure() {
+    for note in [None, Some("in standby because of a failure")] {
+        let mut status = examples::healthy();
+        (status["nodes"][0]["state"], status["nodes"][0]["note"]) = (json!("standby"), json!(note));
+        let button = examples::overview(status, AccessRole::Admin).button(Action::Online("alpha".parse().unwrap()));
+        assert_eq!(button.unwrap().refusal.is_some(), note.is_some());
+    }
+}
+
+#[test]
+fn the_outage_of_a_renamed_service_ends() {
+    let change = |service, runs| {
+        serde_json::from_value(json!([{ "service": service, "runs": runs, "nodes": ["alpha"] }])).unwrap()
+    };
+    let mut events = [9, 8, 7].map(|seconds| examples::event(seconds, "result", "text"));
+    (events[0].services, events[2].services) = (change("old", false), change("site", true));
+    events[1].details.renamed.insert("old".parse().unwrap(), "site".parse().unwrap());
+    let mut overview = examples::overview(examples::healthy(), AccessRole::Admin);
+    overview.events = events.into_iter().collect();
+    assert_eq!(overview.checks(&clock()).last().unwrap().note, "old was down for 2.0 s");
 }

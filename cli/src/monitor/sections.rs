@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 const STATE_WIDTH: usize = 17;
 const NODE_WIDTHS: (usize, usize) = (12, 26);
 
-/// Maximum number of lines of an entry in "Needs you", unless it is selected.
+/// Maximum number of lines of an entry in "Needs you", unless it is the first or the selected one.
 const NEED_LINES: usize = 3;
 
 /// Number of events that stay if the resources do not fit.
@@ -116,21 +116,25 @@ impl Painter<'_> {
 
     pub(super) fn needs(&self, width: usize) -> Section {
         if self.overview.needs(self.clock).is_empty() {
-            let checks = self.overview.checks(self.clock);
+            let mut checks = self.overview.checks(self.clock);
+            // Each has a mark before it, and a gap after it.
+            while checks.len() > 1 && checks.iter().map(|it| it.text.len() + 5).sum::<usize>() > width + 2 {
+                checks.pop();
+            }
             let spans = checks
                 .iter()
                 .flat_map(|it| [self.pen.mark(it.mark.unwrap_or(Mark::Plain)), Span::raw(it.text.clone() + "   ")]);
             return Section::new(
-                "Nothing needs you",
+                self.overview.checks_title(),
                 vec![indent(Line::from_iter(spans), false, width + 3)],
                 Vec::new(),
             );
         }
-        let entries = self.rows.needs.iter().map(|it| {
+        let entries = self.rows.needs.iter().enumerate().map(|(index, it)| {
             let subject = Subject::Need(it.title.clone());
             let mut lines = self.pen.paragraph(Some(it.mark), &it.title, width - 1);
             lines.extend(self.pen.paragraph(None, &it.text(), width - 1));
-            if lines.len() > NEED_LINES && self.selected != Some(&subject) {
+            if index > 0 && lines.len() > NEED_LINES && self.selected != Some(&subject) {
                 lines.truncate(NEED_LINES);
                 lines[NEED_LINES - 1].push_span("…");
             }

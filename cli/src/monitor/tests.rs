@@ -154,3 +154,11 @@ fn no_keys_lead_a_viewer_to_an_action() {
         assert_eq!(effects.any(|it| matches!(it, Effect::Run(_, Work::Preview(_)))), expected);
     }
 }
+
+#[test]
+fn the_first_remedy_is_visible_while_another_row_is_selected() {
+    let mut monitor = monitor(examples::fencing_fails());
+    press(&mut monitor, "G");
+    let text = screen(&monitor, 80, 24);
+    assert!(text.contains("paceline fencing confirm alpha"), "{text}");
+}

@@ -112,6 +112,10 @@ fn find_obstacle(action: &Action, summary: &Summary) -> Option<&'static str> {
         let is_online = summary.nodes.iter().any(|it| it.name == *node && it.state.is_member());
         return is_online.then_some("The node is still online. Switch its host off first.");
     }
+    if let Action::Online(node) = action {
+        let is_held = summary.nodes.iter().any(|it| it.name == *node && it.is_held_by_failure());
+        return is_held.then_some("A failure keeps the node in standby. Clean up the failed resource.");
+    }
     let (Action::Restart(name) | Action::Move(name, _)) = action else { return None };
     let mut running = summary.resources.iter().filter(|it| it.has_name(name) && it.state.is_up()).peekable();
     match running.peek().copied() {

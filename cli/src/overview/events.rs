@@ -2,7 +2,7 @@
 
 use super::{Label, Mark};
 use crate::render::time::{Clock, format_span};
-use api::event::{Event, EventKind};
+use api::event::{Event, EventDetails, EventKind};
 use api::incident::{Incident, incidents};
 use resource_agents::Outcome;
 use std::collections::VecDeque;
@@ -48,10 +48,9 @@ impl FromIterator<Event> for RecentEvents {
 
 impl RecentEvents {
     pub(super) fn push(&mut self, event: Event) {
-        let (known, has_outages) = (
-            self.incident.first().and_then(|it| it.incident),
-            event.services.len() + event.details.unwanted.len() + event.details.instances.len() > 0,
-        );
+        let known = self.incident.first().and_then(|it| it.incident);
+        let EventDetails { unwanted, instances, renamed, .. } = &event.details;
+        let has_outages = event.services.len() + unwanted.len() + instances.len() + renamed.len() > 0;
         if event.incident > known {
             self.incident = vec![event.clone()];
         } else if known.is_some() && (has_outages || event.kind == EventKind::Lost && event.incident == known) {

@@ -8,7 +8,7 @@ use api::event::{EventKind, IncidentId};
 use api::format_count;
 use api::health::{
     Health, Problem, ProblemSource, describe_shortage, down_resources, has_failed_instance, has_unconfirmed_stop,
-    is_down, is_present, sorted_problems,
+    is_down, is_present, left_running_on, sorted_problems,
 };
 use api::incident::Incident;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, ResourceSummary, Summary};
@@ -223,7 +223,7 @@ pub(crate) fn describe_outages(incident: &Incident) -> String {
     let all = Vec::from_iter(incident.outages.iter().map(|it| &it.service));
     match incident.longest_outage().map(|it| it.down_ms.map(|ms| format_long_span(Duration::from_millis(ms)))) {
         None if incident.possible_outages().next().is_none() && incident.shortages.is_empty() => {
-            "No service was down".to_owned()
+            "No outage began in this incident".to_owned()
         }
         None => "No outage was measured".to_owned(),
         Some(None) => format!("{} {} still down", list_services(&down), if down.len() == 1 { "is" } else { "are" }),
@@ -246,12 +246,15 @@ pub(super) fn format_outage(resource: &ResourceSummary, clock: &Clock) -> Option
 
 /// Describes services that are down: since when, why, and what happens next.
 fn describe_outage(summary: &Summary, down: &[&ResourceSummary], clock: &Clock) -> Headline {
+    let (left, certain): (Vec<_>, Vec<_>) = down.iter().copied().partition(|it| left_running_on(summary, it).is_some());
+    let down = if certain.is_empty() { &left } else { &certain };
     let names = short_names(summary, down);
     let (are, have) = if names.len() == 1 { ("is", "has") } else { ("are", "have") };
     let (names, times) = (list_services(&names), down.iter().filter_map(|it| Some((down_since(it)?, it))));
     let may_run = |it: &&ResourceSummary| has_failed_instance(it);
     let text =
         match times.clone().min_by_key(|(ms, _)| *ms).and_then(|(ms, it)| Some((ms, it, format_outage(it, clock)?))) {
+            _ if certain.is_empty() => format!("{names} may be down"),
             first if down.iter().any(may_run) => {
                 let or_down = if down.iter().all(may_run) { String::new() } else { format!(" or {are} down") };
                 let since = first.map(|(.., span)| format!(", beginning {span} ago")).unwrap_or_default();

@@ -5,7 +5,7 @@ use super::{Label, Mark, join_some};
 use crate::render::status::group_members;
 use crate::render::time::Clock;
 use api::format_count;
-use api::health::is_down;
+use api::health::{is_down, left_running_on};
 use api::summary::{
     ClusterActivity, InstanceSummary, NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary,
 };
@@ -152,6 +152,7 @@ pub(super) fn state_label(summary: &Summary, resource: &ResourceSummary, clock: 
     let (state, running, wanted) = (resource.state, resource.running().instances, resource.wanted.instances);
     match super::headline::format_outage(resource, clock) {
         _ if !summary.quorum.quorate && !resource.is_serving() && wanted > 0 => Label::new(Mark::Unclean, "unknown"),
+        _ if is_down(resource) && left_running_on(summary, resource).is_some() => Label::new(Mark::Bad, "may be down"),
         Some(span) if is_down(resource) => Label::new(Mark::Bad, "down").with_note(span),
         _ if is_down(resource) && condition_mark(state) == Mark::Bad => Label::new(Mark::Bad, state),
         _ if is_down(resource) => Label::new(Mark::Bad, "down"),

@@ -3,7 +3,7 @@
 use super::headline::{cannot_start, describe_activity, describe_next_step};
 use super::{Action, Button, Label, Mark, Overview, Place, join_some, sentence};
 use crate::render::time::{Clock, format_long_span};
-use api::health::{Health, Problem, ProblemSource, is_down, sorted_problems};
+use api::health::{Health, Problem, ProblemSource, is_down, left_running_on, sorted_problems};
 use api::risk::{Risk, RiskKind};
 use api::summary::{
     FailureSummary, FencingSummary, NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary,
@@ -79,6 +79,7 @@ impl Overview {
         problems.sort_by_key(|it| match it.source {
             ProblemSource::Quorum | ProblemSource::Fencing(_) => 0,
             ProblemSource::Risk(_) if it.health == Health::Critical || holds_service(&it.about) => 1,
+            ProblemSource::Risk(index) if summary.risks[index].kind == RiskKind::Ticket => 1,
             _ => 2,
         });
         problems.into_iter().filter_map(need).collect()
@@ -140,6 +141,11 @@ impl Overview {
             _ => None,
         });
         Need { button, ..Need::new(if health == Health::Critical { Mark::Bad } else { Mark::Warn }, title, detail) }
+    }
+
+    /// Returns the heading of [`Overview::checks`].
+    pub(crate) fn checks_title(&self) -> &'static str {
+        if self.silent.is_some() { "Nothing needed you at the last reply" } else { "Nothing needs you" }
     }
 
     /// Returns what was checked, for an overview on which nothing needs an operator.
@@ -211,10 +217,14 @@ fn resource_need(summary: &Summary, resource: &ResourceSummary, problem: &Proble
         return None;
     }
     let name = &resource.name;
+    let (detail, command) = match left_running_on(summary, resource) {
+        Some(node) => (format!("If the host is on, run on {node}:"), Some("paceline cluster start".to_owned())),
+        None => (String::new(), manage_command(summary, resource)),
+    };
     Some(Need {
-        command: Some(manage_command(summary, resource).unwrap_or_else(|| format!("paceline explain {name}"))),
+        command: Some(command.unwrap_or_else(|| format!("paceline explain {name}"))),
         button: Some(Button::page(format!("Show {name}"), Place::Resource(name.clone(), None))),
-        ..Need::new(mark, problem.text.clone(), String::new())
+        ..Need::new(mark, problem.text.clone(), detail)
     })
 }
 

@@ -21,7 +21,8 @@ pub(crate) fn list(all: &[Incident], clock: &Clock, paint: Paint) -> String {
     let head = format!("{}  {:<16}  {:>13}  Cause", cell("Id", width), "Began", "Longest outage");
     let mut text = paint.text(Style::Head, &head) + "\n";
     for (incident, id) in all.iter().zip(&ids) {
-        let outage = incident.longest_outage().map_or_else(|| "none".to_owned(), outage_duration);
+        let earlier = || incident.earlier_outages(all).last().map_or("none".to_owned(), |(id, _)| format!("see {id}"));
+        let outage = incident.longest_outage().map_or_else(earlier, outage_duration);
         let began = clock.minute(incident.wall_ms);
         text += &wrap(&format!("{}  {began:<16}  {outage:>14}  ", cell(id, width)), &incident.cause);
     }
@@ -37,13 +38,13 @@ pub(super) fn format_heading(incident: &Incident, clock: &Clock, paint: Paint) -
     format!("{head}\nBegan {began}, took {}{reporter}\n", format_time(*took_ms))
 }
 
-/// Formats one incident with its outages and events.
-pub(crate) fn format_incident(incident: &Incident, clock: &Clock, paint: Paint) -> String {
+/// Formats one of `all` incidents with its outages and events.
+pub(crate) fn format_incident(incident: &Incident, all: &[Incident], clock: &Clock, paint: Paint) -> String {
     let Incident { id, outages, steps, more_steps, reported_by, .. } = incident;
     let mut text = format_heading(incident, clock, paint) + "\n";
     let possible = std::collections::BTreeMap::from_iter(incident.possible_outages());
     if outages.is_empty() {
-        text += if possible.is_empty() { "No service was down.\n" } else { "No outage was measured.\n" };
+        text += if possible.is_empty() { "No outage began in this incident.\n" } else { "No outage was measured.\n" };
     } else {
         text += &paint.text(Style::Head, "Services that were down");
         text += "\n";
@@ -52,6 +53,10 @@ pub(crate) fn format_incident(incident: &Incident, clock: &Clock, paint: Paint) 
             let line = format!("  {}  {:>10}  ", cell(outage.service.as_str(), width), outage_duration(outage));
             text += &wrap(&line, &describe_nodes(outage));
         }
+    }
+    for (id, outage) in incident.earlier_outages(all) {
+        let (service, time) = (&outage.service, outage_duration(outage));
+        text += &wrap("", &format!("{service} was already down ({time}); see: paceline incident {id}"));
     }
     for (service, period) in possible {
         let time = format_time(period.end - period.start);
@@ -89,7 +94,7 @@ pub(super) fn format_time(ms: u64) -> String {
 /// Describes where a service ran before its outage, and where it runs now.
 pub(crate) fn describe_nodes(outage: &IncidentOutage) -> String {
     let mut text = match &outage.to[..] {
-        [] if outage.down_ms.is_some() => "until it was disabled or removed".to_owned(),
+        [] if outage.down_ms.is_some() => "until it was no longer wanted".to_owned(),
         [] if outage.from.is_empty() => "could not start".to_owned(),
         to if outage.from.is_empty() => format!("could not start, runs on {}", join_names(to)),
         [] => format!("ran on {}", join_names(&outage.from)),
@@ -177,7 +182,7 @@ mod tests {
         };
         let clock = Clock::fixed(1_700_000_100_000);
         assert_eq!(
-            format_incident(&example, &clock, Paint(false)),
+            format_incident(&example, &[], &clock, Paint(false)),
             "Incident 57: beta was lost\n\
              Began 2023-11-14 22:13:20.123, took 1.500 s\n\
              \n\
@@ -191,7 +196,7 @@ mod tests {
              \x20          up                 web\n"
         );
         let other = Incident { reported_by: Some(node("gamma")), more_steps: 812, ..example.clone() };
-        let text = format_incident(&other, &clock, Paint(false));
+        let text = format_incident(&other, &[], &clock, Paint(false));
         assert!(text.contains("took 1.500 s; reported by gamma\n"), "{text}");
         assert!(text.ends_with("812 more events: run `paceline incident 57` on gamma\n"), "{text}");
         assert_eq!(
@@ -204,6 +209,13 @@ mod tests {
              lost                                                *\n\
              result                                                             *\n"
         );
+        for (after_ms, is_down) in [(1_431, true), (1_432, false)] {
+            let (id, wall_ms) = ("58".parse().expect("an id"), example.wall_ms + after_ms);
+            let all = [example.clone(), Incident { id, wall_ms, outages: Vec::new(), ..example.clone() }];
+            let text = format_incident(&all[1], &all, &clock, Paint(false));
+            assert_eq!(text.contains("web was already down (1.432 s); see: paceline incident 57"), is_down, "{text}");
+            assert_eq!(list(&all, &clock, Paint(false)).contains("see 57"), is_down);
+        }
         assert_eq!(
             list(&[example], &clock, Paint(false)),
             "Id  Began             Longest outage  Cause\n\

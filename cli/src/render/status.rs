@@ -4,7 +4,7 @@ use crate::output::{Paint, Style};
 use crate::render::job::format_jobs;
 use crate::render::text::{capitalize, cell, clean, max_width, name_cell, wrap};
 use crate::render::time::Clock;
-use api::health::{describe_shortage, down_resources};
+use api::health::{describe_shortage, down_resources, left_running_on};
 use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
 use api::{format_count, join_names};
 use config::NodeId;
@@ -139,10 +139,12 @@ fn format_risks(summary: &Summary, paint: Paint) -> String {
         }
         out.push_str(&paint_lines(paint, style, &text));
     }
-    let down: Vec<_> = down_resources(summary.resources.iter()).into_iter().map(|it| &it.name).collect();
-    if let Some(first) = down.first() {
-        let state = if summary.quorum.quorate { "failed or down" } else { "failed, or not running in this partition" };
-        let text = format!("{state}: {}. To see why: paceline explain {first}", join_names(&down));
+    let (left, down): (Vec<_>, Vec<_>) =
+        down_resources(summary.resources.iter()).into_iter().partition(|it| left_running_on(summary, it).is_some());
+    let state = if summary.quorum.quorate { "failed or down" } else { "failed, or not running in this partition" };
+    for (state, all) in [(state, down), ("may be down", left)].iter().filter(|(_, all)| !all.is_empty()) {
+        let names = join_names(all.iter().map(|it| &it.name));
+        let text = format!("{state}: {names}. To see why: paceline explain {}", all[0].name);
         out.push_str(&paint_lines(paint, Style::Bad, &wrap("!  ", &text)));
     }
     for resource in summary.resources.iter().filter(|it| it.is_serving() && it.planned.len() < it.wanted.instances) {
@@ -150,6 +152,9 @@ fn format_risks(summary: &Summary, paint: Paint) -> String {
         let text =
             describe_shortage(resource).map(|text| format!("{name} {text}. To see why: paceline explain {name}"));
         out.extend(text.map(|text| paint_lines(paint, Style::Warn, &wrap("!  ", &text))));
+    }
+    for resource in summary.resources.iter().filter(|it| it.state == ResourceCondition::Degraded) {
+        out.push_str(&paint_lines(paint, Style::Warn, &wrap("!  ", &format!("{} is degraded", resource.name))));
     }
     for risk in &summary.risks {
         out.push_str(&paint_lines(paint, Style::Warn, &wrap("!  ", &risk.text)));
@@ -212,12 +217,16 @@ fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
     let places: Vec<String> = resources.iter().map(|resource| format_place(resource)).collect();
     let place_width = max_width(places.iter().map(String::as_str), 6, 18);
     let since = |resource: &ResourceSummary| match resource.outage.as_ref().filter(|_| !resource.state.is_up()) {
-        Some(it) => Some(format!("{} {}", if it.began_earlier { "over" } else { "for" }, clock.age(it.down_since_ms))),
+        Some(it) => {
+            // Without quorum, it may run in another partition.
+            let down = if summary.quorum.quorate { "down " } else { "" };
+            Some(format!("{down}{} {}", if it.began_earlier { "over" } else { "for" }, clock.age(it.down_since_ms)))
+        }
         None => resource.since_ms.map(|since| format!("for {}", clock.age(since))),
     };
     let ages: Vec<String> = resources.iter().map(|resource| since(resource).unwrap_or_default()).collect();
     // Reports of earlier releases have no times.
-    let age_width = match max_width(ages.iter().map(String::as_str), 0, 13) {
+    let age_width = match max_width(ages.iter().map(String::as_str), 0, 18) {
         0 => 0,
         width => width + 2,
     };

@@ -3,6 +3,7 @@
 use crate::replication::ReplicationState;
 use crate::risk::RiskKind;
 use crate::summary::{NodeCondition, ResourceCondition, ResourceSummary, Summary, quorum_warning};
+use config::NodeId;
 
 /// State of the cluster, as exit status of a check plugin (Nagios, Icinga, Checkmk, Sensu).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -104,6 +105,13 @@ pub fn is_down(resource: &ResourceSummary) -> bool {
 #[must_use]
 pub fn has_failed_instance(resource: &ResourceSummary) -> bool {
     resource.instances.iter().any(|it| it.state == ResourceCondition::Failed)
+}
+
+/// Returns the node on which a resource was left running when the daemon stopped. It probably still runs there.
+#[must_use]
+pub fn left_running_on<'s>(summary: &'s Summary, resource: &ResourceSummary) -> Option<&'s NodeId> {
+    let serving = if resource.promoted.is_empty() { &resource.nodes } else { &resource.promoted };
+    summary.nodes.iter().find(|it| it.state == NodeCondition::Offline && serving.contains(&it.name)).map(|it| &it.name)
 }
 
 /// Returns `true` if a resource should be stopped, and the cluster needs an operator to find out whether it is.

@@ -63,6 +63,20 @@ impl Incident {
         })
     }
 
+    /// Returns the outages of earlier incidents in `all` that had not ended when this one began.
+    pub fn earlier_outages<'a>(
+        &'a self,
+        all: &'a [Incident],
+    ) -> impl Iterator<Item = (IncidentId, &'a IncidentOutage)> {
+        all.iter().filter(|it| it.id < self.id).flat_map(move |earlier| {
+            let is_open = move |it: &&IncidentOutage| {
+                let since = self.wall_ms.checked_sub(earlier.wall_ms.saturating_add(it.after_ms));
+                since.is_some_and(|since| it.down_ms.is_none_or(|down| since < down))
+            };
+            earlier.outages.iter().filter(is_open).map(|it| (earlier.id, it))
+        })
+    }
+
     /// Returns the longest outage. One that has not ended counts as the longest.
     #[must_use]
     pub fn longest_outage(&self) -> Option<&IncidentOutage> {

@@ -208,6 +208,14 @@ pub struct RollOutSummary {
     pub failure: Option<String>,
 }
 
+impl NodeSummary {
+    /// Returns `true` if the node is in standby because of a failure with `on-fail = "standby"`.
+    #[must_use]
+    pub fn is_held_by_failure(&self) -> bool {
+        self.state == NodeCondition::Standby && self.note.is_some()
+    }
+}
+
 impl ResourceSummary {
     /// Returns the numbers of instances that are known to run.
     #[must_use]

@@ -137,7 +137,7 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             }
             (EventKind::Configuration, None, text)
         }
-        ChangeNews::Overridden(edit) => (EventKind::Configuration, None, format!("{edit} (from {origin})")),
+        ChangeNews::Overridden(edit) => (EventKind::Configuration, None, format!("{edit} (sent by {origin})")),
         ChangeNews::Noted(attribute) => {
             let about = match &attribute.subject {
                 AttributeTarget::Transient { node } | AttributeTarget::Node { node } => Some(node.to_string()),
@@ -145,7 +145,7 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
                 AttributeTarget::ResourceUtilization { resource } => Some(resource.to_string()),
                 AttributeTarget::Cluster => None,
             };
-            (EventKind::Attribute, about, format!("{attribute} (from {origin})"))
+            (EventKind::Attribute, about, format!("{attribute} (sent by {origin})"))
         }
         ChangeNews::Recorded { node, report } if let Some(reason) = report.notification_error() => {
             let resource = &report.resource;
@@ -287,12 +287,12 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
         }
         ChangeNews::Secret(name) => {
             let verb = if cib.durable.secrets.contains_key(name) { "set" } else { "deleted" };
-            (EventKind::Configuration, None, format!("the secret {name} was {verb} (from {origin})"))
+            (EventKind::Configuration, None, format!("the secret {name} was {verb} (sent by {origin})"))
         }
         ChangeNews::Revoked(revocation) => {
             let text = match revocation.certificate.as_ref().filter(|_| revocation.serials_below.is_none()) {
-                Some(one) => format!("the certificate {one} of {} is revoked (from {origin})", revocation.node),
-                None => format!("all certificates of {} are revoked (from {origin})", revocation.node),
+                Some(one) => format!("the certificate {one} of {} is revoked (sent by {origin})", revocation.node),
+                None => format!("all certificates of {} are revoked (sent by {origin})", revocation.node),
             };
             (EventKind::Alert, Some(revocation.node.to_string()), text)
         }
@@ -321,7 +321,8 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             (kind, Some(job.to_string()), text)
         }
         ChangeNews::Upgraded(version) => {
-            let text = format!("protocol version {version} is active: releases without it cannot join (from {origin})");
+            let text =
+                format!("protocol version {version} is active: releases without it cannot join (sent by {origin})");
             (EventKind::Configuration, None, text)
         }
         ChangeNews::Forced(forced) => {

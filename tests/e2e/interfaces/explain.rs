@@ -115,6 +115,17 @@ pub fn beyond() -> Result<(), String> {
     })
 }
 
+/// A command that cannot have its effect names the obstacle.
+pub fn obstacles() -> Result<(), String> {
+    let web = "[resources.web]\nstart = 'false'\nstop = 'true'\ncheck = 'false'\nprefer.beta = 50\n\
+               avoid = ['alpha', 'gamma']\noperations = [{ name = 'start', on-fail = 'standby' }]\n";
+    with(&(service("db", "") + web + "[groups.all]\nmembers = ['db']\n"), |sandbox| {
+        sandbox.paceline("alpha", &["resource", "disable", "all", "--wait"])?;
+        sandbox.run_on("alpha", &["resource", "enable", "db"])?.expect_output(0, &["db is still disabled"])?;
+        sandbox.run_on("alpha", &["node", "online", "beta"])?.expect_output(1, &["resource cleanup --on beta"])
+    })
+}
+
 /// Resources that depend on a ticket run only while this site holds it. `explain` shows how to grant it.
 pub fn tickets() -> Result<(), String> {
     let needs = "\n[[ticket]]\nticket = \"here\"\nresource = \"web\"\n";

@@ -95,6 +95,9 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
     client.wait_idle(WAIT_TIMEOUT)?;
     let after = client.request_status()?;
     context.output.line(&match &find_interrupted(&summary, &after)[..] {
+        [] if after.resources.iter().any(api::health::is_down) => {
+            "no service was interrupted, but some are down; see: paceline status".to_owned()
+        }
         [] => "all services continued to run".to_owned(),
         names => format!("these services failed or moved meanwhile: {}; see: paceline events", api::join_names(names)),
     });

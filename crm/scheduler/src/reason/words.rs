@@ -39,6 +39,9 @@ impl fmt::Display for Reason {
                      {failure}"
                 );
             }
+            Reason::TooManyFailures { node, count: crate::facts::failure::INFINITE } => {
+                return write!(f, "a failure on {node} keeps it away until the failure is cleared");
+            }
             Reason::TooManyFailures { node, count } => {
                 let times = if *count == 1 { "once".to_owned() } else { format!("{count} times") };
                 return write!(f, "it failed {times} on {node}, which reaches `migration-threshold`");

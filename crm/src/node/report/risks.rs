@@ -13,7 +13,7 @@ use api::image::FoundImages;
 use api::risk::{HostProblem, ProblemKind, Risk, RiskKind};
 use cib::{Activity, CibChange, Generation};
 use config::{NodeId, ResourceId, format_duration};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 /// Delay between a change and the comparison of the risks, so that passing conditions are not announced.
@@ -50,6 +50,8 @@ pub(crate) struct Risks {
     sent: Option<(u64, Vec<Risk>)>,
     /// Last announced list.
     announced: Vec<Risk>,
+    /// Nodes that were online at that time.
+    online: BTreeSet<NodeId>,
     /// Time of the next comparison with `announced`.
     due: Option<Instant>,
 }
@@ -235,8 +237,14 @@ impl Risks {
         let risks = cluster_risks(member.cib(), member.quorum(), own, now.wall_ms);
         let before = std::mem::replace(&mut self.announced, risks.clone());
         let subject = |risk: &Risk| Some(risk.subject.clone()).filter(|subject| !subject.is_empty());
+        let online = member.cib().status.nodes.online().map(|(node, _)| node.clone()).collect();
+        // The risks of a node end when it is lost, although nothing was repaired.
+        let end = match api::join_names(std::mem::replace(&mut self.online, online).difference(&self.online)).as_str() {
+            "" => "resolved".to_owned(),
+            gone => format!("no longer reported without {gone}"),
+        };
         for risk in before.iter().filter(|old| !risks.iter().any(|risk| risk.is_same(old))) {
-            member.record_event(now, EventKind::Configuration, subject(risk), format!("resolved: {}", risk.text));
+            member.record_event(now, EventKind::Configuration, subject(risk), format!("{end}: {}", risk.text));
         }
         for risk in &risks {
             let known = before.iter().find(|old| risk.is_same(old));

@@ -39,6 +39,20 @@ fn a_full_disk_is_shown_by_every_member_until_there_is_room() {
 }
 
 #[test]
+fn the_loss_of_a_node_does_not_resolve_its_risks() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    let generation = cluster.nodes[&node("beta")].generation();
+    cluster.step(&node("beta"), Input::StoreFailed { generation, reason: "full".to_owned() });
+    cluster.settle();
+    cluster.pass(Duration::from_secs(2));
+    cluster.power_off("beta");
+    cluster.join(&[&["alpha", "gamma"]]);
+    cluster.pass(Duration::from_secs(30));
+    let ended = cluster.logged("alpha", EventKind::Configuration);
+    assert!(ended.iter().any(|it| it.starts_with("no longer reported without beta: beta cannot write")), "{ended:?}");
+}
+
+#[test]
 fn a_cluster_that_would_not_survive_the_next_failure_says_so() {
     let two = ["alpha", "beta"];
     let next = |cluster: &mut Cluster| shown(cluster, "alpha", RiskKind::Quorum);

@@ -82,17 +82,29 @@ fn is_alive(pid: &String) -> bool {
     status.lines().any(|line| line.starts_with("State:") && !line.contains("zombie") && !line.contains("dead"))
 }
 
+/// Locks the power switch of a host until the result is dropped. Fence agents use it from other processes.
+fn lock_power(directory: &Path, node: &str) -> Result<fs::File, String> {
+    let file = fs::File::create(directory.join(format!("{node}.lock")));
+    file.and_then(|it| it.lock().map(|()| it)).map_err(|e| format!("cannot lock the power switch of {node}: {e}"))
+}
+
 /// Cuts a host's power: disconnects it, so that no last message gets out, and then kills all its processes.
 pub fn power_off(directory: &Path, node: &str) -> Result<(), String> {
     let read = |name: &str| {
         fs::read_to_string(directory.join(name)).map(|t| t.trim().to_owned()).map_err(|e| format!("{name}: {e}"))
     };
+    let _lock = lock_power(directory, node)?;
     let prefix = read("prefix")?;
     let switch = namespace(&prefix, "sw");
     run("ip", &["-n", &switch, "link", "set", &namespace(&prefix, node), "down"])?;
     let host = namespace(&prefix, node);
-    let before = processes(&host)?;
     let supervisor = read(&format!("{node}.pid"))?;
+    let (mut before, began) = (processes(&host)?, Instant::now());
+    // A host that was just switched on has no process yet. It must not boot after the power cut.
+    while before.is_empty() && is_alive(&supervisor) && began.elapsed() < Duration::from_secs(5) {
+        std::thread::sleep(Duration::from_millis(10));
+        before = processes(&host)?;
+    }
     let path = format!("/proc/{supervisor}/task/{supervisor}/children");
     let children = fs::read_to_string(path).unwrap_or_default();
     for child in children.split_whitespace() {
@@ -499,6 +511,7 @@ impl Hosts {
 
     /// Restores a host's power and boots it.
     pub fn boot(&mut self, node: &str) -> Result<(), String> {
+        let _lock = lock_power(&self.directory, node)?;
         // A real host has this count of crashes in `/run`.
         let _ = fs::remove_file(self.directory.join("bundle").join(node).join("failed-lives"));
         self.connect(node)?;

@@ -360,17 +360,13 @@ async fn run_process(
         }
     };
     match (spawned, unwanted) {
-        (Ok(Ok(Ok(child))), None) => {
-            WatchedChild::new(child, stdin).watch(started, deadline, ended, job_mark, group).await
+        // On a busy host, the program may have worked for a while before its start is reported.
+        (Ok(Ok(Ok(child))), unwanted) => {
+            WatchedChild::new(child, stdin).watch(started, deadline, ended, unwanted, job_mark, group).await
         }
         (Ok(Ok(Err(why))), None) => empty_result(Exit::NotStarted(why), started),
         (Ok(Err(error)), None) => empty_result(Exit::NotStarted(StartError::Other(error.to_string())), started),
-        (Ok(spawned), Some(exit)) => {
-            if let Ok(Ok(child)) = spawned {
-                kill_and_wait(child).await;
-            }
-            empty_result(exit, started)
-        }
+        (Ok(_), Some(exit)) => empty_result(exit, started),
         (Err(_), exit) => {
             tokio::spawn(async move {
                 if let Ok(Ok(child)) = spawning.await {
@@ -481,16 +477,20 @@ impl WatchedChild {
         }
     }
 
+    /// Waits for the end of the child, or ends it. `unwanted` is the result if it was aborted during its start.
     async fn watch(
         mut self,
         started: Instant,
         deadline: Instant,
         mut ended: EndRequest,
+        unwanted: Option<Exit>,
         job_mark: Option<String>,
         group: Option<&ServiceGroup>,
     ) -> InvocationResult {
         let mut forsaken = KillOnDrop(self.child.id());
-        let status = {
+        let status = if let Some(exit) = unwanted {
+            Err(exit)
+        } else {
             let given_up = wait_for_abort(deadline, &mut ended);
             tokio::pin!(given_up);
             loop {

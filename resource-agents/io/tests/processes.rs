@@ -363,6 +363,27 @@ async fn a_program_outlasts_its_shell_after_sigterm_until_the_grace_period_ends(
 }
 
 #[tokio::test]
+async fn a_program_gets_its_grace_period_before_its_start_is_reported() {
+    // The runner finds the start and the request at the same time, and takes them in random order.
+    for _ in 0..12 {
+        let (scratch, (done, mut results)) = (Scratch::new(), mpsc::unbounded_channel());
+        let (runner, ready) = (Runner::new(RunnerOptions::default(), done), scratch.0.join("ready"));
+        let program = format!("trap 'echo cleaned; exit' TERM; touch {}; while :; do sleep 0.1; done", ready.display());
+        runner.start((), shell(&program, LONG));
+        let deadline = Instant::now() + LONG;
+        while !ready.exists() {
+            assert!(Instant::now() < deadline, "the program did not start");
+            tokio::task::yield_now().await;
+            // This blocks the runner, as a busy host would.
+            std::thread::sleep(Duration::from_millis(100));
+        }
+        runner.terminate(&(), LONG);
+        let ((), result) = results.recv().await.unwrap();
+        assert_eq!((result.exit, result.stdout.trim()), (Exit::Cancelled, "cleaned"));
+    }
+}
+
+#[tokio::test]
 async fn an_invocation_that_nobody_waits_for_any_more_does_nothing_behind_their_back() {
     let scratch = Scratch::new();
     let late = scratch.0.join("late");

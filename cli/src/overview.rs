@@ -20,7 +20,7 @@ pub(crate) use effects::Effects;
 pub(crate) use events::{EventRow, RecentEvents};
 pub(crate) use headline::{Headline, describe_outages, describe_resource};
 pub(crate) use label::{Label, Mark, Place, join_some, sentence};
-pub(crate) use matrix::{Column, Matrix, MatrixRow, describe_node, node_label};
+pub(crate) use matrix::{Column, Matrix, MatrixRow, describe_node, node_label, state_label};
 pub(crate) use needs::{Need, describe_failure, failures_of};
 pub(crate) use run::{ActionResult, preview_action, run_action, run_paceline};
 pub(crate) use work::{Work, job_label};

@@ -6,6 +6,7 @@ use crate::client::{DaemonOptions, News, follow_cluster};
 use crate::failure::Failure;
 use crate::render::status::{StatusSection, format_status};
 use crate::render::time::Clock;
+use api::health::is_down;
 use api::summary::Summary;
 
 /// Exit status if a named node or resource is down.
@@ -17,7 +18,7 @@ pub(crate) struct Args {
     /// named node is not online, or a named resource does not run
     #[arg(value_name = "NODE|RESOURCE")]
     names: Vec<String>,
-    /// Show only nodes and resources in one of these states, such as `failed,blocked`
+    /// Show only nodes and resources in one of these states, such as `down,unclean`
     #[arg(long, value_name = "STATES", value_delimiter = ',', value_parser = state)]
     state: Vec<String>,
     /// Show only these sections
@@ -31,8 +32,16 @@ pub(crate) struct Args {
     json: bool,
 }
 
+/// States that the text shows in addition to those of the JSON.
+const STATE_DOWN: &str = "down";
+const STATE_DISABLED: &str = "disabled";
+
 fn state(text: &str) -> Result<String, String> {
-    if is_state(text) { Ok(text.to_owned()) } else { Err(format!("unknown state; {STATES_HINT}")) }
+    if is_state(text) || [STATE_DOWN, STATE_DISABLED].contains(&text) {
+        Ok(text.to_owned())
+    } else {
+        Err(format!("unknown state; {STATES_HINT}"))
+    }
 }
 
 /// Shows the status. Returns the exit status.
@@ -125,12 +134,17 @@ impl Args {
         }
         let has_state = |state: &str| self.state.is_empty() || self.state.iter().any(|it| it == state);
         let is_named = |name: &str| self.names.is_empty() || self.names.iter().any(|it| it == name);
-        summary.nodes.retain(|node| is_named(node.name.as_str()) && has_state(node.state.as_str()));
         summary.resources.retain(|resource| {
             let names = [Some(&resource.name), resource.group.as_ref(), resource.clone.as_ref()].into_iter().flatten();
             let is_named = names.into_iter().any(|name| is_named(name.as_str()))
                 || resource.nodes.iter().any(|node| is_named(node.as_str()));
-            is_named && has_state(resource.state.as_str())
+            let more = [is_down(resource).then_some(STATE_DOWN), resource.disabled.then_some(STATE_DISABLED)];
+            is_named && (has_state(resource.state.as_str()) || more.into_iter().flatten().any(has_state))
+        });
+        summary.nodes.retain(|node| {
+            // The text about a resource depends on the lost nodes on which it ran.
+            let explains = !node.state.is_member() && summary.resources.iter().any(|it| it.nodes.contains(&node.name));
+            (explains && !self.json) || (is_named(node.name.as_str()) && has_state(node.state.as_str()))
         });
         let nodes = summary.nodes.iter().map(|node| node.name.to_string());
         let shown: Vec<String> = nodes.chain(summary.resources.iter().map(|it| it.name.to_string())).collect();
@@ -163,9 +177,10 @@ mod tests {
     #[test]
     fn names_and_states_select_nodes_and_resources() {
         assert_eq!(selected(&["web"], &[]), (true, "data site".to_owned()));
-        assert_eq!(selected(&["dbs"], &[]), (true, "db".to_owned()));
-        assert_eq!(selected(&["alpha", "broken"], &[]), (false, "alpha data site broken db".to_owned()));
-        assert_eq!(selected(&["gamma"], &["blocked"]), (false, "backup".to_owned()));
+        assert_eq!(selected(&["dbs"], &[]), (true, "gamma db".to_owned()));
+        assert_eq!(selected(&["alpha", "broken"], &[]), (false, "alpha gamma data site broken db".to_owned()));
+        assert_eq!(selected(&["gamma"], &["blocked"]), (false, "gamma backup".to_owned()));
+        assert_eq!(selected(&["web", "broken"], &["down"]), (false, "broken".to_owned()));
         assert_eq!(selected(&[], &["failed", "unclean"]), (true, "gamma broken".to_owned()));
     }
 }

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// State to wait for, as in `paceline status`: `db started`, `db promoted on beta`, `beta online` [default: the
+    /// State to wait for, as in `status --json`: `db started`, `db promoted on beta`, `beta online` [default: the
     /// cluster is idle]
     #[arg(value_name = "CONDITION")]
     condition: Vec<String>,
@@ -49,7 +49,8 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 }
 
 /// Hint for an unknown state.
-pub(super) const STATES_HINT: &str = "the states are those of `paceline status`, such as started, failed or unclean";
+pub(super) const STATES_HINT: &str =
+    "the states are those of `paceline status --json`, such as started, failed or unclean";
 
 /// Returns `true` if nodes or resources can have this state.
 pub(super) fn is_state(state: &str) -> bool {
@@ -71,7 +72,8 @@ pub(super) fn find_parts<'a>(summary: &'a Summary, name: &str) -> Result<Vec<&'a
 const PROMOTED: &str = "promoted";
 
 /// Hint for an invalid condition.
-const EXAMPLES: &str = "for example: paceline wait db started on beta; the states are those of `paceline status`";
+const EXAMPLES: &str =
+    "for example: paceline wait db started on beta; the states are those of `paceline status --json`";
 
 /// State of a node or resource.
 struct Condition {

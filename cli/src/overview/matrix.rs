@@ -148,11 +148,14 @@ fn condition_mark(state: ResourceCondition) -> Mark {
 }
 
 /// Returns the state of a primitive on all nodes together, with its duration as the note.
-pub(super) fn state_label(summary: &Summary, resource: &ResourceSummary, clock: &Clock) -> Label {
+pub(crate) fn state_label(summary: &Summary, resource: &ResourceSummary, clock: &Clock) -> Label {
     let (state, running, wanted) = (resource.state, resource.running().instances, resource.wanted.instances);
+    // An instance that has failed or is blocked on a member was not stopped, so the service may still work.
+    let may_run = resource.instances.iter().any(|it| condition_mark(it.state) == Mark::Bad && !is_lost(summary, it));
     match super::headline::format_outage(resource, clock) {
         _ if !summary.quorum.quorate && !resource.is_serving() && wanted > 0 => Label::new(Mark::Unclean, "unknown"),
         _ if is_down(resource) && left_running_on(summary, resource).is_some() => Label::new(Mark::Bad, "may be down"),
+        Some(span) if may_run && condition_mark(state) == Mark::Bad => Label::new(Mark::Bad, state).with_note(span),
         Some(span) if is_down(resource) => Label::new(Mark::Bad, "down").with_note(span),
         _ if is_down(resource) && condition_mark(state) == Mark::Bad => Label::new(Mark::Bad, state),
         _ if is_down(resource) => Label::new(Mark::Bad, "down"),
@@ -169,15 +172,20 @@ pub(super) fn state_label(summary: &Summary, resource: &ResourceSummary, clock: 
     }
 }
 
+fn is_lost(summary: &Summary, instance: &InstanceSummary) -> bool {
+    summary.nodes.iter().any(|it| it.name == instance.node && !it.state.is_member())
+}
+
 fn find_cells(summary: &Summary, resource: &ResourceSummary) -> BTreeMap<NodeId, Vec<Label>> {
     let is_busy = summary.quorum.quorate && summary.activity != ClusterActivity::Idle;
     let mut planned = Vec::from_iter(resource.planned.iter().filter(|_| is_busy && resource.managed));
     let mut cells: BTreeMap<NodeId, Vec<Label>> = BTreeMap::new();
     for instance in &resource.instances {
-        let is_lost = summary.nodes.iter().any(|it| it.name == instance.node && !it.state.is_member());
         let target = planned.iter().position(|it| it.node == instance.node).map(|at| planned.swap_remove(at));
         let label = match target {
-            _ if is_lost => Label::new(Mark::Unclean, if instance.promoted { "was promoted" } else { "ran here" }),
+            _ if is_lost(summary, instance) => {
+                Label::new(Mark::Unclean, if instance.promoted { "was promoted" } else { "ran here" })
+            }
             Some(it) if it.promoted && !instance.promoted && instance.state.is_up() => {
                 Label::new(Mark::Planned, "will be promoted")
             }

@@ -1,10 +1,11 @@
 //! `paceline status`: problems that need an operator first, then nodes and resources.
 
 use crate::output::{Paint, Style};
+use crate::overview::{Mark, state_label};
 use crate::render::job::format_jobs;
 use crate::render::text::{capitalize, cell, clean, max_width, name_cell, wrap};
 use crate::render::time::Clock;
-use api::health::{describe_shortage, down_resources, left_running_on};
+use api::health::{describe_shortage, down_resources, is_down, left_running_on};
 use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
 use api::{format_count, join_names};
 use config::NodeId;
@@ -216,13 +217,15 @@ fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
     let resources = group_members(&summary.resources);
     let places: Vec<String> = resources.iter().map(|resource| format_place(resource)).collect();
     let place_width = max_width(places.iter().map(String::as_str), 6, 18);
-    let since = |resource: &ResourceSummary| match resource.outage.as_ref().filter(|_| !resource.state.is_up()) {
-        Some(it) => {
+    let states = Vec::from_iter(resources.iter().map(|resource| format_state(summary, resource, clock)));
+    let state_width = max_width(states.iter().map(|(_, word)| word.as_str()), 9, 18);
+    let since = |resource: &ResourceSummary| match &resource.outage {
+        Some(it) if is_down(resource) || !resource.state.is_up() => {
             // Without quorum, it may run in another partition.
-            let down = if summary.quorum.quorate { "down " } else { "" };
+            let down = if summary.quorum.quorate && !is_down(resource) { "down " } else { "" };
             Some(format!("{down}{} {}", if it.began_earlier { "over" } else { "for" }, clock.age(it.down_since_ms)))
         }
-        None => resource.since_ms.map(|since| format!("for {}", clock.age(since))),
+        _ => resource.since_ms.map(|since| format!("for {}", clock.age(since))),
     };
     let ages: Vec<String> = resources.iter().map(|resource| since(resource).unwrap_or_default()).collect();
     // Reports of earlier releases have no times.
@@ -231,7 +234,7 @@ fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
         width => width + 2,
     };
     let mut around = (&None, &None);
-    for ((resource, place), age) in resources.into_iter().zip(&places).zip(&ages) {
+    for (((resource, place), age), (style, state)) in resources.into_iter().zip(&places).zip(&ages).zip(states) {
         if (&resource.group, &resource.clone) != around {
             around = (&resource.group, &resource.clone);
             match around {
@@ -243,12 +246,12 @@ fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
         }
         let indent = if around == (&None, &None) { "  " } else { "    " };
         let width = names + 2 - indent.len();
-        let used = 2 + names + 2 + 9 + 2 + place_width + 2 + age_width;
+        let used = 2 + names + 2 + state_width + 2 + place_width + 2 + age_width;
         let agent = if resource.managed { resource.agent.clone() } else { format!("UNMANAGED, {}", resource.agent) };
         let line = format!(
             "{indent}{}  {}  {}  {}{}",
             name_cell(resource.name.as_str(), width),
-            paint.text(resource_style(resource), &cell(&state_label(resource), 9)),
+            paint.text(style, &cell(&state, state_width)),
             name_cell(place, place_width),
             cell(age, age_width),
             paint.text(Style::Dim, cell(&agent, crate::render::WIDTH.saturating_sub(used)).trim_end())
@@ -316,26 +319,17 @@ pub(crate) fn format_place(resource: &ResourceSummary) -> String {
     }
 }
 
-/// Returns the style of a resource's state.
-fn resource_style(resource: &ResourceSummary) -> Style {
-    match resource.state {
-        _ if resource.nodes.len() > 1 && resource.clone.is_none() => Style::Bad,
-        ResourceCondition::Started => Style::Good,
-        ResourceCondition::Stopped => Style::Dim,
-        ResourceCondition::Failed | ResourceCondition::Blocked => Style::Bad,
-        ResourceCondition::Degraded
-        | ResourceCondition::Starting
-        | ResourceCondition::Stopping
-        | ResourceCondition::Unknown => Style::Warn,
-    }
-}
-
-/// Returns the name of a resource's state, in upper case if the resource needs an operator.
-fn state_label(resource: &ResourceSummary) -> String {
-    match resource.state {
-        state @ (ResourceCondition::Failed | ResourceCondition::Blocked) => state.as_str().to_uppercase(),
-        state => state.to_string(),
-    }
+/// Returns a resource's state in the words of the console, in upper case if the resource needs an operator.
+fn format_state(summary: &Summary, resource: &ResourceSummary, clock: &Clock) -> (Style, String) {
+    let label = state_label(summary, resource, clock);
+    let mark = label.mark.unwrap_or(Mark::Plain);
+    let word = match mark {
+        Mark::Bad => label.text.to_uppercase(),
+        // The last column says that it is unmanaged.
+        Mark::Warn if !resource.managed => resource.state.to_string(),
+        _ => label.text,
+    };
+    (mark.style(), word)
 }
 
 /// Formats failures, with their output and the commands that clean them up.

@@ -1,6 +1,7 @@
 //! Golden files with the output of commands, at most 80 columns wide. `UPDATE=1` writes them again.
 
 use crate::output::Paint;
+use crate::overview::examples;
 use crate::render::health;
 use crate::render::metrics::{self, Reading};
 use crate::render::status::{self, StatusSection};
@@ -18,6 +19,7 @@ use api::summary::*;
 use api::{Author, ForcedQuorum, JobEnd, JobRun, Revision};
 use config::{DeviceId, FencingAction, JobId, NodeId, Problem, QuorumOptions, ResourceId, Schedule, Severity};
 use membership::{Incarnation, Quorum, Tally};
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -516,4 +518,25 @@ fn quorum_tells_who_waits_for_what() {
         quorum_shown(&blank, "alpha beta", &three),
     ];
     golden("quorum-waiting.txt", &text.join("\n"));
+}
+
+#[test]
+fn the_status_names_states_like_the_console() {
+    let site = |mut status: Value, fields: Value| {
+        status["resources"][1].as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+        status
+    };
+    let disabled = json!({ "state": "stopped", "disabled": true, "nodes": [], "instances": [] });
+    let failed = json!({ "instances": [{ "node": "alpha", "state": "failed", "promoted": false, "outdated": false }] });
+    for (status, expected) in [
+        (examples::fencing_fails(), "site DOWN alpha for 2 min"),
+        (examples::cannot_start("error"), "site DOWN - for 4 min"),
+        (site(examples::cannot_start("error"), failed), "site FAILED"),
+        (site(examples::healthy(), disabled), "site disabled"),
+        (examples::no_quorum(), "site unknown"),
+    ] {
+        let summary = serde_json::from_value(status).unwrap();
+        let text = status::format_status(&summary, &StatusSection::ALL, &examples::clock(), Paint(false));
+        assert!(Vec::from_iter(text.split_whitespace()).join(" ").contains(expected), "{expected}:\n{text}");
+    }
 }

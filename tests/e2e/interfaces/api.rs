@@ -82,7 +82,7 @@ pub fn other_programs() -> Result<(), String> {
         let watch = "paceline status db --watch --json >changes & sleep 1; paceline resource disable db --wait; sleep 1; kill $!
                      grep -c since_ms changes; head -n 1 changes; tail -n 1 changes";
         run(cluster, watch, &["\"state\":\"started\"", "\"state\":\"stopped\""])?;
-        cluster.shell("alpha", "paceline status db")?.expect_output(5, &["db", "stopped"])?;
+        cluster.shell("alpha", "paceline status db")?.expect_output(5, &["db", "disabled  "])?;
         cluster.shell("alpha", "paceline status none")?.expect_output(1, &["there is no node or resource none"])
     })
 }

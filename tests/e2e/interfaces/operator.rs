@@ -122,8 +122,7 @@ pub fn confirmed_by_hand() -> Result<(), String> {
         sandbox.request_power("beta", "unplug")?;
         sandbox.wait_for_event("alpha", mark, &["fencing of beta by", "failed", "no reply"])?;
         sandbox.run_on("alpha", &["wait", "--timeout", "1s"])?.expect_output(1, &["waiting for beta to be fenced"])?;
-        sandbox
-            .expect_status_text("gamma", &["beta", "UNCLEAN", "no reply", "BLOCKED", "once beta is confirmed off"])?;
+        sandbox.expect_status_text("gamma", &["beta", "UNCLEAN", "no reply", "DOWN", "once beta is confirmed off"])?;
         expect_nodes(sandbox, "web", &[])?;
 
         sandbox.run_on("alpha", &["fencing", "confirm", "beta"])?.expect_output(2, &["destroy", "--yes"])?;

@@ -92,8 +92,7 @@ fn pause_node(sandbox: &Sandbox, node: &str, at: &str) -> Result<(), String> {
     if state != "unclean" || resource["state"] != "blocked" {
         return Err(format!("{node} is {state} while it cannot be fenced; its resource: {resource:#}"));
     }
-    sandbox
-        .expect_status_text(at, &[node, "UNCLEAN", "no reply", "BLOCKED", &format!("once {node} is confirmed off")])?;
+    sandbox.expect_status_text(at, &[node, "UNCLEAN", "no reply", "DOWN", &format!("once {node} is confirmed off")])?;
     if sandbox.running_nodes(name) != [node] {
         return Err(format!("{name} runs on {:?} although {node} is not confirmed off", sandbox.running_nodes(name)));
     }

@@ -64,7 +64,7 @@ pub fn loss_and_rebalance() -> Result<(), String> {
         expect("aacc")?;
         let status = || sandbox.shell("a1", "paceline status").map(|it| it.out);
         poll_until(|| Ok(status()?.contains("b1 (blocked), b2 (blocked)")), || format!("{:?}", status()))?;
-        sandbox.shell("a1", "paceline status | grep 'started  *3 nodes'")?.expect_output(0, &[])?;
+        sandbox.shell("a1", "paceline status | grep '4 of 6  *3 nodes'")?.expect_output(0, &[])?;
         // A fence device would switch the first node on again before the instances have failed over.
         lost.iter().try_for_each(|it| sandbox.paceline("a1", &["fencing", "confirm", it, "--yes"]).map(drop))?;
         expect("aaaacc")?;

@@ -29,6 +29,8 @@ pub struct Schedule {
     pub blocked_starts: BTreeMap<ResourceId, String>,
     /// Reasons why primitives wait for the stop of another resource, a secret or an operator.
     pub wait_reasons: BTreeMap<ResourceId, String>,
+    /// Primitives that are unmanaged because a ticket is missing, with the reason.
+    pub frozen: BTreeMap<ResourceId, String>,
     /// Nodes put in standby by `on-fail`.
     pub standby: BTreeSet<NodeId>,
     /// Reasons why actions must wait.

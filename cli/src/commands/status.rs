@@ -4,9 +4,9 @@ use super::Context;
 use super::wait::{STATES_HINT, find_parts, is_state};
 use crate::client::{DaemonOptions, News, follow_cluster};
 use crate::failure::Failure;
+use crate::overview::state_label;
 use crate::render::status::{StatusSection, format_status};
 use crate::render::time::Clock;
-use api::health::is_down;
 use api::summary::Summary;
 
 /// Exit status if a named node or resource is down.
@@ -15,7 +15,7 @@ const DOWN: u8 = 5;
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Show only these nodes with their resources, or these resources, groups or clones. The exit status is 5 if a
-    /// named node is not online, or a named resource does not run
+    /// named node is not online, or a named resource is neither started nor degraded
     #[arg(value_name = "NODE|RESOURCE")]
     names: Vec<String>,
     /// Show only nodes and resources in one of these states, such as `down,unclean`
@@ -33,14 +33,13 @@ pub(crate) struct Args {
 }
 
 /// States that the text shows in addition to those of the JSON.
-const STATE_DOWN: &str = "down";
-const STATE_DISABLED: &str = "disabled";
+const SHOWN_STATES: [&str; 4] = ["down", "may-be-down", "runs-twice", "disabled"];
 
 fn state(text: &str) -> Result<String, String> {
-    if is_state(text) || [STATE_DOWN, STATE_DISABLED].contains(&text) {
+    if is_state(text) || SHOWN_STATES.contains(&text) {
         Ok(text.to_owned())
     } else {
-        Err(format!("unknown state; {STATES_HINT}"))
+        Err(format!("unknown state; {STATES_HINT}, and also: {}", SHOWN_STATES.join(", ")))
     }
 }
 
@@ -134,13 +133,15 @@ impl Args {
         }
         let has_state = |state: &str| self.state.is_empty() || self.state.iter().any(|it| it == state);
         let is_named = |name: &str| self.names.is_empty() || self.names.iter().any(|it| it == name);
-        summary.resources.retain(|resource| {
+        let (mut resources, clock) = (std::mem::take(&mut summary.resources), Clock::system());
+        resources.retain(|resource| {
             let names = [Some(&resource.name), resource.group.as_ref(), resource.clone.as_ref()].into_iter().flatten();
             let is_named = names.into_iter().any(|name| is_named(name.as_str()))
                 || resource.nodes.iter().any(|node| is_named(node.as_str()));
-            let more = [is_down(resource).then_some(STATE_DOWN), resource.disabled.then_some(STATE_DISABLED)];
-            is_named && (has_state(resource.state.as_str()) || more.into_iter().flatten().any(has_state))
+            let shown = state_label(summary, resource, &clock).text.replace(' ', "-");
+            is_named && (has_state(resource.state.as_str()) || has_state(&shown))
         });
+        summary.resources = resources;
         summary.nodes.retain(|node| {
             // The text about a resource depends on the lost nodes on which it ran.
             let explains = !node.state.is_member() && summary.resources.iter().any(|it| it.nodes.contains(&node.name));
@@ -175,12 +176,23 @@ mod tests {
     }
 
     #[test]
+    fn a_state_selects_the_rows_that_show_it() {
+        use crate::overview::examples::{fencing_fails, no_quorum};
+        for (status, down) in [(fencing_fails(), 3), (no_quorum(), 0)] {
+            let mut summary: Summary = serde_json::from_value(status).expect("a summary");
+            let state = vec!["down".to_owned()];
+            let args = Args { names: Vec::new(), state, section: Vec::new(), watch: false, json: false };
+            args.select(&mut summary).expect("no names");
+            assert_eq!(summary.resources.len(), down);
+        }
+    }
+
+    #[test]
     fn names_and_states_select_nodes_and_resources() {
         assert_eq!(selected(&["web"], &[]), (true, "data site".to_owned()));
         assert_eq!(selected(&["dbs"], &[]), (true, "gamma db".to_owned()));
         assert_eq!(selected(&["alpha", "broken"], &[]), (false, "alpha gamma data site broken db".to_owned()));
         assert_eq!(selected(&["gamma"], &["blocked"]), (false, "gamma backup".to_owned()));
-        assert_eq!(selected(&["web", "broken"], &["down"]), (false, "broken".to_owned()));
         assert_eq!(selected(&[], &["failed", "unclean"]), (true, "gamma broken".to_owned()));
     }
 }

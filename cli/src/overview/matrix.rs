@@ -152,8 +152,11 @@ pub(crate) fn state_label(summary: &Summary, resource: &ResourceSummary, clock: 
     let (state, running, wanted) = (resource.state, resource.running().instances, resource.wanted.instances);
     // An instance that has failed or is blocked on a member was not stopped, so the service may still work.
     let may_run = resource.instances.iter().any(|it| condition_mark(it.state) == Mark::Bad && !is_lost(summary, it));
+    let has_lost = resource.instances.iter().any(|it| is_lost(summary, it));
     match super::headline::format_outage(resource, clock) {
-        _ if !summary.quorum.quorate && !resource.is_serving() && wanted > 0 => Label::new(Mark::Unclean, "unknown"),
+        _ if !summary.quorum.quorate && !resource.is_serving() && (wanted > 0 || has_lost) => {
+            Label::new(Mark::Unclean, "unknown")
+        }
         _ if is_down(resource) && left_running_on(summary, resource).is_some() => Label::new(Mark::Bad, "may be down"),
         Some(span) if may_run && condition_mark(state) == Mark::Bad => Label::new(Mark::Bad, state).with_note(span),
         Some(span) if is_down(resource) => Label::new(Mark::Bad, "down").with_note(span),

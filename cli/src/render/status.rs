@@ -325,8 +325,8 @@ fn format_state(summary: &Summary, resource: &ResourceSummary, clock: &Clock) ->
     let mark = label.mark.unwrap_or(Mark::Plain);
     let word = match mark {
         Mark::Bad => label.text.to_uppercase(),
-        // The last column says that it is unmanaged.
-        Mark::Warn if !resource.managed => resource.state.to_string(),
+        // The last column shows this word.
+        _ if label.text == "unmanaged" => label.note,
         _ => label.text,
     };
     (mark.style(), word)

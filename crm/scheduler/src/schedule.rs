@@ -24,6 +24,8 @@ pub struct Schedule {
     pub summary: Vec<Change>,
     /// Target node and role of each instance.
     pub placements: Vec<Placement>,
+    /// Instances that are unmanaged because a ticket is missing (`loss-policy = "freeze"`), with the reason.
+    pub frozen: Vec<(String, Reason)>,
     /// `true` if instances of a clone must restart, but wait for their turn.
     pub continues: bool,
     /// Time (milliseconds since 1970) at which the plan may change even if nothing else happens.

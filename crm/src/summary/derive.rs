@@ -330,16 +330,25 @@ pub(super) fn describe_override(cib: &Cib, active: &ActiveOverride) -> OverrideS
                 (what, format!("paceline ticket revoke {ticket}"))
             }
         },
-        ActiveOverride::Unmanaged(resource) => (
-            format!("{resource} is unmanaged: if it fails, it is not restarted"),
-            format!("paceline resource manage {resource}"),
-        ),
+        ActiveOverride::Unmanaged(resource) => {
+            (format!("{resource} is unmanaged: if it fails, it is not restarted"), manage_command(cib, resource))
+        }
         ActiveOverride::Maintenance => (
             "the cluster is in maintenance mode: it starts, stops and monitors nothing".to_owned(),
             "paceline property set maintenance-mode=false".to_owned(),
         ),
     };
     OverrideSummary { what, undo }
+}
+
+/// Returns the command that removes the option by which a resource, its group or its clone is unmanaged.
+pub(crate) fn manage_command(cib: &Cib, resource: &ResourceId) -> String {
+    let origin = cib.definitions.enclosing_chain(resource.base_name()).into_iter().rfind(|it| {
+        let mut always = it.meta.iter().filter(|set| set.rule.is_none());
+        always.any(|set| set.values.managed == Some(false) || set.values.maintenance == Some(true))
+    });
+    // Otherwise, the option is in the defaults, or has a rule.
+    origin.map_or_else(|| "paceline config edit".to_owned(), |it| format!("paceline resource manage {}", it.id))
 }
 
 /// Returns `true` if failures still keep a resource from running on their node.

@@ -189,6 +189,7 @@ pub(super) fn summarize_resource(
         if hidden.is_some() || seems_stopped && unverified.is_some() { ResourceCondition::Unknown } else { state };
     let unstoppable = unstoppable_note(cib, name, &places);
     let wanted = wanted_instances(cib, now, name, schedule);
+    let frozen = schedule.and_then(|it| it.frozen.get(name));
     ResourceSummary {
         lacks_promoted: promoted.is_empty()
             && schedule.is_some_and(|it| it.unpromoted.contains_key(name) || it.wait_reasons.contains_key(name))
@@ -217,6 +218,7 @@ pub(super) fn summarize_resource(
         state,
         since_ms: state_since(cib, state, known),
         managed: match active.as_slice() {
+            _ if frozen.is_some() => false,
             [] => {
                 hidden.is_none_or(|it| is_managed(now, it, name))
                     && cib.config.nodes.keys().any(|node| is_managed(now, node, name))
@@ -241,10 +243,11 @@ pub(super) fn summarize_resource(
                         .then(|| "not promoted until all instances of its old definition have stopped".to_owned())
                 })
                 .or(unstoppable)
+                .or_else(|| frozen.map(|why| format!("is left as it is: {why}")))
                 .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
                 .or_else(|| Some(format!("must wait: {}", schedule?.wait_reasons.get(name)?)))
-                .or_else(|| status_remark(cib, now, &places))
+                .or_else(|| status_remark(cib, now, name, &places))
                 .or_else(|| Some(job_note(schedule?.after_jobs.get(name)?, &promoted))),
         },
         nodes: active,
@@ -392,7 +395,9 @@ fn placement_note(
             Some(KnownInstance { node, .. }) if !quorate && !missing.is_empty() => {
                 format!("may still run on {node}; otherwise it will run on {to} once there is quorum")
             }
-            _ if !quorate && !missing.is_empty() => format!("will run on {to} once there is quorum"),
+            _ if !quorate && !missing.is_empty() => {
+                "may run in another partition, and starts only with quorum".to_owned()
+            }
             Some(place) if !missing.is_empty() => {
                 format!("starts on {} once {} is confirmed off", join_names(missing), place.node)
             }
@@ -430,7 +435,8 @@ fn job_note(later: &[TargetPlace], promoted: &[NodeId]) -> String {
 }
 
 /// Returns a remark about a resource that is in its target state, for example that it is degraded.
-fn status_remark(cib: &Cib, now: &Facts<'_>, places: &[KnownInstance<'_>]) -> Option<String> {
+fn status_remark(cib: &Cib, now: &Facts<'_>, name: &ResourceId, places: &[KnownInstance<'_>]) -> Option<String> {
+    let in_maintenance = now.resource_named(name.as_str()).is_some_and(|at| now[at].meta.maintenance);
     let text = |report: &ActionReport| report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
     let mut active = places.iter().filter(|place| place.is_active());
     active.find_map(|place| {
@@ -444,6 +450,7 @@ fn status_remark(cib: &Cib, now: &Facts<'_>, places: &[KnownInstance<'_>]) -> Op
                 Some("the cluster is in maintenance mode: monitoring is off".to_owned())
             }
             _ if is_in_maintenance(now, node) => Some(format!("{node} is in maintenance mode: monitoring is off")),
+            _ if in_maintenance => Some("it is in maintenance mode: monitoring is off".to_owned()),
             (Some(report), _) => Some(format!(
                 "its monitor fails on {node} and is ignored (`on-fail = \"ignore\"`): {}{}",
                 report.outcome,

@@ -74,7 +74,7 @@ fn changed_resources<'r>(old: &'r Rows, new: &'r Rows) -> Option<BTreeSet<&'r st
         names.extend(old.intended.symmetric_difference(&new.intended));
         for it in [old, new] {
             names.extend(it.staying.keys().chain(it.unpromoted.keys()).chain(it.blocked_starts.keys()));
-            names.extend(it.after_jobs.keys().chain(it.wait_reasons.keys()));
+            names.extend(it.after_jobs.keys().chain(it.wait_reasons.keys()).chain(it.frozen.keys()));
             names.extend(it.pauses.iter().map(|it| &it.resource).chain(it.outdated.keys().map(|it| &it.1)));
         }
     }

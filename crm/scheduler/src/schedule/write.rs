@@ -27,7 +27,9 @@ pub fn write_schedule(facts: &Facts<'_>, assignment: &Assignment, ordered: &Orde
             .filter(|it| it.resource == instance)
             .for_each(|it| it.because.push(Reason::clone(&reason)));
     }
+    let frozen = facts.resources.iter().zip(&assignment.frozen);
     Schedule {
+        frozen: frozen.filter_map(|(it, reason)| reason.clone().map(|reason| (it.id.to_string(), reason))).collect(),
         actions: scheduled_actions(facts, ordered, &causes),
         summary: summarize(facts, assignment, &ordered.graph, &causes),
         placements,

@@ -260,8 +260,10 @@ fn check_restart(member: &Member, now: Moment, resource: &ResourceId) -> Result<
     }
     let unmanaged = unmanaged_at(member.cib(), now.wall_ms);
     if let Some(name) = member.cib().definitions.primitives(resource).into_iter().find(|it| unmanaged.contains(it)) {
-        let (message, hint) =
-            (format!("nothing was restarted: {name} is unmanaged"), format!("paceline resource manage {name}"));
+        let (message, hint) = (
+            format!("nothing was restarted: {name} is unmanaged"),
+            crate::summary::manage_command(member.cib(), &name),
+        );
         return Err(RefusedChange::new(Refusal::Invalid, message, Some(&format!("first run: {hint}"))));
     }
     Ok(())

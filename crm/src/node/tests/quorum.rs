@@ -603,3 +603,15 @@ fn a_probe_that_fails_before_there_is_quorum_is_no_failure() {
     assert!(cluster.place("web").is_some());
     assert_eq!(cluster.summary("beta").failures, []);
 }
+
+#[test]
+fn without_quorum_a_stop_waits_for_a_dependent_in_another_partition() {
+    for order in ["", "after = \"db\"\n"] {
+        let mut cluster = Cluster::idle(THREE, &(service("db") + &service("web") + order));
+        assert_eq!([cluster.place("db").unwrap(), cluster.place("web").unwrap()], ["alpha", "beta"]);
+        cluster.fencing_fails = u32::MAX;
+        cluster.join(&[&["alpha"], &["beta", "gamma"]]);
+        cluster.pass(Duration::from_secs(60));
+        assert_eq!(cluster.place("db").as_deref(), (!order.is_empty()).then_some("alpha"));
+    }
+}

@@ -204,3 +204,19 @@ fn a_second_copy_is_a_risk_although_earlier_summaries_had_none() {
     cluster.run();
     assert_eq!(shown(&mut cluster, "alpha", RiskKind::RunsTwice).len(), 1);
 }
+
+#[test]
+fn the_command_that_manages_a_resource_changes_the_table_with_the_option() {
+    for (rest, undo) in [
+        ("maintenance = true\n", "paceline resource manage web"),
+        ("[groups.all]\nmembers = [\"web\"]\nmanaged = false\n", "paceline resource manage all"),
+        ("[defaults.resource]\nmanaged = false\n", "paceline config edit"),
+    ] {
+        let mut cluster = Cluster::idle(THREE, &service("web"));
+        cluster.change_file("beta", &(service("web") + rest));
+        let summary = cluster.summary("beta");
+        assert_eq!(summary.overrides[0].undo, undo);
+        let is_unmonitored = summary.resources[0].note.as_ref().is_some_and(|it| it.ends_with("monitoring is off"));
+        assert_eq!(is_unmonitored, rest.contains("maintenance"), "{summary:?}");
+    }
+}

@@ -211,3 +211,18 @@ fn a_preference_for_a_service_without_its_ticket_does_not_excuse_a_missing_prima
         assert_eq!(cluster.summary("beta").resources[2].wanted.promoted, promoted, "{score}");
     }
 }
+
+#[test]
+fn a_frozen_service_is_shown_as_unmanaged_also_after_its_failure() {
+    let mut cluster = started("loss-policy = \"freeze\"\n");
+    say(&mut cluster, "here", TicketEdit::Grant);
+    assert!(cluster.summary("alpha").resources[0].managed);
+    say(&mut cluster, "here", TicketEdit::Revoke);
+    for is_failed in [false, true] {
+        let web = cluster.summary("alpha").resources.remove(0);
+        assert!(!web.managed && is_down(&web) == is_failed, "{web:?}");
+        assert!(web.note.as_ref().is_some_and(|it| it.starts_with("is left as it is: ticket here")), "{web:?}");
+        cluster.failing.insert("check web".to_owned());
+        cluster.pass(Duration::from_secs(30));
+    }
+}

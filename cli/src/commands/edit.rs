@@ -158,7 +158,7 @@ pub(super) fn edit_config(
     let asked = EditRequest { change, words, how };
     match &how.file {
         Some(path) => asked.change_file(path, context),
-        None => asked.change_cluster(context),
+        None => asked.change_cluster(context).and_then(|()| asked.report_unmanaged(context)),
     }
 }
 
@@ -235,6 +235,19 @@ impl EditRequest<'_> {
         replace_file(path, &file.text)
             .map_err(|error| Failure::refused(format!("cannot write {}", old.shown)).because(error))?;
         context.output.line(&format!("changed {0}; next: paceline apply {0}", old.shown));
+        Ok(())
+    }
+
+    /// After `resource manage`, names the resources that are still unmanaged for another reason.
+    fn report_unmanaged(&self, context: &Context<'_>) -> Result<(), Failure> {
+        if !matches!(self.change, Some(FileChange::Manage(_))) || self.how.run.dry_run {
+            return Ok(());
+        }
+        let summary = context.connect()?.request_status()?;
+        let parts = self.words.iter().flat_map(|name| super::wait::find_parts(&summary, name)).flatten();
+        for name in parts.filter(|it| !it.managed).map(|it| &it.name) {
+            context.output.note(&format!("{name} is still unmanaged. To see why: paceline explain {name}"));
+        }
         Ok(())
     }
 

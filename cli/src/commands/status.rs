@@ -154,7 +154,7 @@ impl Args {
         summary.fencing.retain(|fencing| is_shown(fencing.node.as_str()));
         summary.failures.retain(|it| is_shown(it.resource.base_name()) || is_shown(it.node.as_str()));
         summary.risks.retain(|risk| is_shown(&risk.subject));
-        summary.overrides.retain(|set| set.undo.split_whitespace().any(is_shown));
+        summary.overrides.retain(|set| set.what.split(' ').take(1).chain(set.undo.split(' ')).any(is_shown));
         Ok(is_up)
     }
 }

@@ -220,17 +220,6 @@ impl Editor {
                 set_value(table, "managed", Value::from(false));
             }
         }
-        for name in names.iter().filter(|_| managed) {
-            let group = self.group_of(name);
-            let clone = self.clone_of(group.as_ref().unwrap_or(name));
-            for parent in group.into_iter().chain(clone) {
-                let table = self.resource_mut(&parent)?;
-                let flag = |option| table.get(option).and_then(|it| it.as_bool());
-                if flag("managed") == Some(false) || flag("maintenance") == Some(true) {
-                    self.notes.push(format!("{name} stays unmanaged until: paceline resource manage {parent}"));
-                }
-            }
-        }
         Ok(())
     }
 

@@ -509,10 +509,7 @@ fn one_half_of_with_promoted_stays_when_the_other_is_deleted() {
 }
 
 #[test]
-fn manage_ends_maintenance_mode_and_names_an_unmanaged_group() {
+fn manage_ends_maintenance_mode() {
     let text = FILE.replace("[groups.front]\n", "[groups.front]\nmaintenance = true\n");
     assert_eq!(apply_to(&text, FileChange::Manage(words("front"))), FILE);
-    let mut editor = Editor::parse(&text).unwrap();
-    editor.apply_change(&FileChange::Manage(words("web db"))).unwrap();
-    assert_eq!(editor.notes(), ["web stays unmanaged until: paceline resource manage front"]);
 }

@@ -468,6 +468,13 @@ impl DcState {
         if !schedule.refused.is_empty() {
             self.warned.push(omission_warning(&schedule.refused));
         }
+        if !schedule.frozen.is_empty() {
+            self.warned.push(format!(
+                "{} may still run without a ticket (`loss-policy = \"freeze\"`): do not grant it at another site. \
+                 To see the tickets: paceline ticket list",
+                api::join_names(schedule.frozen.keys())
+            ));
+        }
         if let Some(steps) = schedule.steps.clone() {
             // Their delivery leads to the next plan.
             member.controller.submit_change(steps);

@@ -203,6 +203,10 @@ pub fn waiting_for_results() -> Result<(), String> {
         let idle = "the cluster is idle";
         check("resource ban web gamma", 0, idle, "beta")?;
         check("resource clear web", 0, idle, "gamma")?;
+        check("resource defaults update maintenance=true", 0, idle, "gamma")?;
+        sandbox.shell("alpha", "paceline resource manage web 2>&1")?.expect_output(0, &["web is still unmanaged"])?;
+        sandbox.shell("alpha", "paceline status web")?.expect_output(0, &["undo with: paceline config edit"])?;
+        check("resource defaults update maintenance=", 0, idle, "gamma")?;
         check("resource unmanage web", 0, idle, "gamma")?;
         check("resource disable web", 1, "web is disabled;", "gamma")?;
         check("resource manage web", 0, idle, "")?;

@@ -222,6 +222,7 @@ fn a_frozen_service_is_shown_as_unmanaged_also_after_its_failure() {
         let web = cluster.summary("alpha").resources.remove(0);
         assert!(!web.managed && is_down(&web) == is_failed, "{web:?}");
         assert!(web.note.as_ref().is_some_and(|it| it.starts_with("is left as it is: ticket here")), "{web:?}");
+        assert!(cluster.summary("beta").risks.iter().any(|it| it.text.starts_with("web may still run without")));
         cluster.failing.insert("check web".to_owned());
         cluster.pass(Duration::from_secs(30));
     }

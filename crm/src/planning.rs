@@ -41,7 +41,7 @@ pub(crate) use validation::needs_validation;
 
 use crate::schedule::{Schedule, TargetPlace, configured_name};
 use cib::Cib;
-use config::{NodeId, ResourceId, Ticket};
+use config::{NodeId, NodeMode, ResourceId, Ticket};
 use later::plan_after_stops;
 use membership::Quorum;
 use scheduler::check::with_promotion_offered;
@@ -125,10 +125,13 @@ pub fn schedule(situation: &Situation<'_>) -> Result<Schedule, UnsafePlan> {
     complete_schedule(situation, &facts, scheduler::plan_facts(&facts))
 }
 
-/// Returns where resources would run if all were managed, and no node were in standby or maintenance mode.
-pub(crate) fn placement_after_maintenance(situation: &Situation<'_>) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
+/// Returns where resources would run if all were managed, and no node were in one of these modes.
+pub(crate) fn placement_if_managed(
+    situation: &Situation<'_>,
+    modes: &[NodeMode],
+) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
     let mut input = situation.for_scheduler();
-    configuration::end_maintenance(Arc::make_mut(&mut input.configuration));
+    configuration::end_maintenance(Arc::make_mut(&mut input.configuration), modes);
     placement(&scheduler::plan_facts(&scheduler::facts::read(&input)))
 }
 
@@ -162,6 +165,7 @@ fn complete_schedule(
         standby: standby_nodes(facts),
         staying: BTreeMap::new(),
         after_jobs: BTreeMap::new(),
+        if_managed: BTreeMap::new(),
         outdated: BTreeMap::new(),
         unpromoted: BTreeMap::new(),
         refused,

@@ -47,6 +47,8 @@ pub struct Schedule {
     pub staying: BTreeMap<ResourceId, MisplacedResource>,
     /// Target nodes that differ when all running jobs have ended. Filled only if reasons were requested.
     pub after_jobs: BTreeMap<ResourceId, Vec<TargetPlace>>,
+    /// Target nodes that unmanaged clones would have if they were managed. Filled only if reasons were requested.
+    pub if_managed: BTreeMap<ResourceId, Vec<TargetPlace>>,
     /// Reasons why no instance of a promotable clone is promoted. Filled only if reasons were requested.
     pub unpromoted: BTreeMap<ResourceId, String>,
     /// For instances that are unmanaged or in a roll-out: `true` if their definition is not that of the cluster file.

@@ -5,7 +5,7 @@ use super::Situation;
 use super::settings::{Settings, find_resource, overriding_set};
 use cib::{Activity, Cib, RollOutStage};
 use config::written::possible_values;
-use config::{MetaAttributes, NodeId, OperationName, PropertyOptions, ResourceId, Role, Score};
+use config::{MetaAttributes, NodeId, NodeMode, OperationName, PropertyOptions, ResourceId, Role, Score};
 use fencing::HistoryEntry;
 use scheduler::reason::{
     JOB_CONSTRAINT, REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
@@ -239,8 +239,8 @@ fn spare_fenced_nodes(configuration: &mut Arc<Configuration>, situation: &Situat
     }
 }
 
-/// Makes all resources managed, and ends all standby and maintenance modes.
-pub(super) fn end_maintenance(configuration: &mut Configuration) {
+/// Makes all resources managed, and ends the maintenance mode of the cluster and these modes of nodes.
+pub(super) fn end_maintenance(configuration: &mut Configuration, modes: &[NodeMode]) {
     fn manage(resource: &mut Resource) {
         let managed = MetaAttributes { managed: Some(true), maintenance: Some(false), ..MetaAttributes::default() };
         resource.meta.insert(0, overriding_set("managed", managed));
@@ -248,7 +248,12 @@ pub(super) fn end_maintenance(configuration: &mut Configuration) {
     }
     configuration.resources.iter_mut().for_each(manage);
     let attributes = configuration.nodes.iter_mut().flat_map(|node| &mut node.attributes);
-    attributes.for_each(|set| set.values.retain(|value| value.name != "standby" && value.name != "maintenance"));
+    let ends = |name: &str| match name {
+        "standby" => modes.contains(&NodeMode::Standby),
+        "maintenance" => modes.contains(&NodeMode::Maintenance),
+        _ => false,
+    };
+    attributes.for_each(|set| set.values.retain(|value| !ends(&value.name)));
     let properties = PropertyOptions { maintenance_mode: Some(false), ..PropertyOptions::default() };
     configuration.properties.insert(0, overriding_set("managed", properties));
 }

@@ -71,6 +71,7 @@ fn changed_resources<'r>(old: &'r Rows, new: &'r Rows) -> Option<BTreeSet<&'r st
     names.extend(changed_keys(&old.status.unverified, &new.status.unverified));
     if let Some((old, new)) = old.schedule.as_ref().zip(new.schedule.as_ref()).filter(|it| !Arc::ptr_eq(it.0, it.1)) {
         names.extend(changed_keys(&old.placement, &new.placement).chain(changed_keys(&old.reasons, &new.reasons)));
+        names.extend(changed_keys(&old.if_managed, &new.if_managed));
         names.extend(old.intended.symmetric_difference(&new.intended));
         for it in [old, new] {
             names.extend(it.staying.keys().chain(it.unpromoted.keys()).chain(it.blocked_starts.keys()));

@@ -17,7 +17,7 @@ pub(crate) fn fixed_clone_max(cib: &Cib, facts: &Facts<'_>, name: &ResourceId) -
 }
 
 /// Returns the wanted instances of a primitive. Without `clone-max`, a clone has one on each node where it may run, or
-/// could if it had not failed there. The plan may not consider a node yet that has just joined.
+/// could if it were managed or had not failed there. The plan may not consider a node yet that has just joined.
 pub(super) fn wanted_instances(
     cib: &Cib,
     now: &Facts<'_>,
@@ -28,7 +28,8 @@ pub(super) fn wanted_instances(
     let Some(at) = now.resource_named(name.as_str()).filter(|_| is_wanted) else { return InstanceCount::default() };
     let Some(clone) = now.clone_of(at) else { return InstanceCount { instances: 1, promoted: 0 } };
     let instances = fixed_clone_max(cib, now, name).unwrap_or_else(|| {
-        let places = schedule.and_then(|it| it.placement.get(name)).map(Vec::as_slice).unwrap_or_default();
+        let plans = schedule.into_iter().flat_map(|it| [&it.placement, &it.if_managed]);
+        let places = plans.filter_map(|it| it.get(name)).max_by_key(|it| it.len()).map_or(&[][..], Vec::as_slice);
         let unplaced = cib.status.nodes.iter().filter(|(node, status)| {
             let own = status.resources.instances(name.as_str());
             let is_unknown = own.clone().all(|(_, it)| it.records.is_empty()) || !cib.fencing().is_unfenced(node);

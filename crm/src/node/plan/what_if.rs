@@ -6,11 +6,11 @@ use super::roll_out::{Pace, is_on, plan_with_steps};
 use crate::host_check::HostNeeds;
 use crate::planning::{self, Situation, exclusion_reason, unmanaged_at};
 use crate::schedule::{MisplacedResource, Schedule, TargetPlace, format_reasons};
-use crate::summary::misplaced_resources;
+use crate::summary::{is_managed, misplaced_resources};
 use api::control::{ControlResponse, PlannedAction, Refusal};
 use api::{OverrideEdit, RefusedChange, join_names};
 use cib::{Cib, NodeState, ProposedFile};
-use config::{NodeId, OperationName, ResourceId};
+use config::{NodeId, NodeMode, OperationName, ResourceId};
 use membership::Incarnation;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
@@ -35,6 +35,7 @@ pub(crate) fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> 
         }
     }
     schedule.after_jobs = moves_after_jobs(situation, &schedule);
+    schedule.if_managed = place_unmanaged_clones(situation);
     schedule.outdated = planning::compare_definitions(situation);
     schedule.unpromoted = planning::explain_unpromoted(situation, &unpromoted_clones(situation.cib, &schedule));
     schedule
@@ -50,6 +51,22 @@ fn moves_after_jobs(situation: &Situation<'_>, schedule: &Schedule) -> BTreeMap<
     let mut later = run_scheduler(&Situation { cib: &cib, ..*situation }).map(|it| it.placement).unwrap_or_default();
     later.retain(|name, places| schedule.placement.get(name) != Some(places));
     later
+}
+
+/// Returns the target nodes that clones would have if they were managed on all nodes. The real plan has no place for an
+/// unmanaged instance that does not run.
+fn place_unmanaged_clones(situation: &Situation<'_>) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
+    let (cib, settings) = (situation.cib, planning::settings_at(situation.cib, situation.wall_ms));
+    let clones = cib.definitions.clones();
+    let is_unmanaged_clone = |name: &ResourceId| {
+        clones.contains_key(name.as_str()) && !cib.config.nodes.keys().all(|it| is_managed(settings.facts(), it, name))
+    };
+    if !cib.config.resources.keys().any(is_unmanaged_clone) {
+        return BTreeMap::new();
+    }
+    let mut placement = planning::placement_if_managed(situation, &[NodeMode::Maintenance]);
+    placement.retain(|name, _| is_unmanaged_clone(name));
+    placement
 }
 
 /// Returns the placed resources of promotable clones of which no instance is promoted.
@@ -244,7 +261,8 @@ fn placement_with_all_nodes(situation: &Situation<'_>, mut cib: Cib) -> BTreeMap
         status.connected_to.clone_from(situation.members);
         members.insert(node.clone());
     }
-    let place = |cib: &Cib| planning::placement_after_maintenance(&Situation { cib, members: &members, ..*situation });
+    let modes = [NodeMode::Standby, NodeMode::Maintenance];
+    let place = |cib: &Cib| planning::placement_if_managed(&Situation { cib, members: &members, ..*situation }, &modes);
     let placement = place(&cib);
     if assume_scores(&mut cib, &placement) { place(&cib) } else { placement }
 }

@@ -1,7 +1,7 @@
 //! Tests that answers are true: dry runs, health checks, and errors that no plan considers.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, node_mode, refusal, resource, service};
+use super::cluster::{Cluster, apply, file, node, node_mode, refusal, resource, service};
 use crate::node::Input;
 use crate::shell::ClientId;
 use api::control::{ControlRequest, ControlResponse};
@@ -212,4 +212,31 @@ fn all_answers_say_that_nothing_is_monitored_in_maintenance_mode() {
     cluster.change("beta", node_mode("alpha", None));
     cluster.run();
     assert!(cluster.events.iter().flat_map(|(_, it)| &it.services).any(|it| it.unnoticed_ms > 99_000));
+}
+
+#[test]
+fn an_unmanaged_clone_lacks_an_instance_also_after_a_cleanup() {
+    let clone = service("many") + "[clones.all]\nresource = \"many\"\n";
+    let unmanaged = clone.clone() + "managed = false\n";
+    let avoiding = unmanaged.clone() + "avoid = [\"gamma\"]\n";
+    // The file, the mode of gamma, and the wanted instances after the one on gamma has ended.
+    for (rest, mode, wanted) in [
+        (&unmanaged, None, 3),
+        (&(clone.clone() + "maintenance = true\n"), None, 3),
+        (&clone, Some(NodeMode::Maintenance), 3),
+        (&unmanaged, Some(NodeMode::Standby), 2),
+        (&avoiding, None, 2),
+    ] {
+        let mut cluster = Cluster::idle(THREE, &clone);
+        cluster.change("beta", apply(&file(THREE, rest)));
+        cluster.change("beta", node_mode("gamma", mode));
+        cluster.run();
+        assert!(cluster.running.remove(&(node("gamma"), "many".to_owned())));
+        cluster.change("beta", ControlRequest::Cleanup { resource: None, node: None });
+        cluster.run();
+        for on in THREE {
+            let many = cluster.summary(on).resources.remove(0);
+            assert_eq!((many.running().instances, many.wanted.instances), (2, wanted), "{rest} {mode:?} on {on}");
+        }
+    }
 }

@@ -158,7 +158,7 @@ pub(super) fn edit_config(
     let asked = EditRequest { change, words, how };
     match &how.file {
         Some(path) => asked.change_file(path, context),
-        None => asked.change_cluster(context).and_then(|()| asked.report_unmanaged(context)),
+        None => asked.change_cluster(context).inspect(|()| asked.report_unmanaged(context)),
     }
 }
 
@@ -239,16 +239,17 @@ impl EditRequest<'_> {
     }
 
     /// After `resource manage`, names the resources that are still unmanaged for another reason.
-    fn report_unmanaged(&self, context: &Context<'_>) -> Result<(), Failure> {
+    fn report_unmanaged(&self, context: &Context<'_>) {
         if !matches!(self.change, Some(FileChange::Manage(_))) || self.how.run.dry_run {
-            return Ok(());
+            return;
         }
-        let summary = context.connect()?.request_status()?;
+        let Ok(summary) = context.connect().and_then(|mut client| client.request_status()) else {
+            return context.output.note("the change is stored. To see whether it has taken effect: paceline status");
+        };
         let parts = self.words.iter().flat_map(|name| super::wait::find_parts(&summary, name)).flatten();
         for name in parts.filter(|it| !it.managed).map(|it| &it.name) {
             context.output.note(&format!("{name} is still unmanaged. To see why: paceline explain {name}"));
         }
-        Ok(())
     }
 
     fn change_cluster(&self, context: &Context<'_>) -> Result<(), Failure> {

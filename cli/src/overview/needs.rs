@@ -219,7 +219,7 @@ fn resource_need(summary: &Summary, resource: &ResourceSummary, problem: &Proble
     let name = &resource.name;
     let (detail, command) = match left_running_on(summary, resource) {
         Some(node) => (format!("If the host is on, run on {node}:"), Some("paceline cluster start".to_owned())),
-        None => (String::new(), manage_command(summary, resource)),
+        None => (String::new(), unmanaged_remedy(summary, resource)),
     };
     Some(Need {
         command: Some(command.unwrap_or_else(|| format!("paceline explain {name}"))),
@@ -229,7 +229,7 @@ fn resource_need(summary: &Summary, resource: &ResourceSummary, problem: &Proble
 }
 
 /// Returns the command without which the cluster does not start a resource that is down and unmanaged.
-fn manage_command(summary: &Summary, resource: &ResourceSummary) -> Option<String> {
+fn unmanaged_remedy(summary: &Summary, resource: &ResourceSummary) -> Option<String> {
     let names = [Some(&resource.name), resource.group.as_ref(), resource.clone.as_ref()].into_iter().flatten();
     let undo = names
         .map(|it| format!("paceline resource manage {it}"))
@@ -250,7 +250,7 @@ fn failure_need(summary: &Summary, resource: &ResourceSummary, mark: Mark) -> Op
         format!("{name} failed on {nodes}. {}", describe_next_step(summary, resource))
     };
     Some(Need {
-        command: Some(manage_command(summary, resource).unwrap_or_else(|| Action::Cleanup(name.clone()).line())),
+        command: Some(unmanaged_remedy(summary, resource).unwrap_or_else(|| Action::Cleanup(name.clone()).line())),
         button: Some(Button::page(format!("Show {name}"), Place::Resource(name.clone(), None))),
         ..Need::new(mark, title.trim_end().to_owned(), format!("{}: {}", last.node, describe_failure(last)))
     })

@@ -4,8 +4,8 @@ use super::{is_disabled, is_managed};
 use crate::schedule::Schedule;
 use api::summary::InstanceCount;
 use cib::Cib;
-use config::ResourceId;
 use config::written::possible_values;
+use config::{NodeId, ResourceId};
 use scheduler::facts::Facts;
 
 /// Returns the `clone-max` of the clone of a primitive, unless it just runs on every node.
@@ -28,8 +28,16 @@ pub(super) fn wanted_instances(
     let Some(at) = now.resource_named(name.as_str()).filter(|_| is_wanted) else { return InstanceCount::default() };
     let Some(clone) = now.clone_of(at) else { return InstanceCount { instances: 1, promoted: 0 } };
     let instances = fixed_clone_max(cib, now, name).unwrap_or_else(|| {
-        let plans = schedule.into_iter().flat_map(|it| [&it.placement, &it.if_managed]);
-        let places = plans.filter_map(|it| it.get(name)).max_by_key(|it| it.len()).map_or(&[][..], Vec::as_slice);
+        let is_open = |node: &NodeId| {
+            now.node_named(node.as_str()).is_some_and(|it| !now[it].standby) && !cib.cluster().is_banned(name, node)
+        };
+        let mut places = schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default();
+        if let Some(if_managed) = schedule.and_then(|it| it.if_managed.get(name)) {
+            // An unmanaged instance that stays on a closed node does not replace a missing one.
+            let staying = places.iter().filter(|it| !is_open(&it.node));
+            let all = Vec::from_iter(staying.chain(if_managed).cloned());
+            places = std::cmp::max_by_key(places, all, Vec::len);
+        }
         let unplaced = cib.status.nodes.iter().filter(|(node, status)| {
             let own = status.resources.instances(name.as_str());
             let is_unknown = own.clone().all(|(_, it)| it.records.is_empty()) || !cib.fencing().is_unfenced(node);
@@ -39,8 +47,7 @@ pub(super) fn wanted_instances(
                 && cib.definitions.is_probed(name, node);
             places.iter().all(|it| it.node != **node)
                 && (own.clone().any(|(_, it)| it.failure_count() > 0) || is_joining)
-                && now.node_named(node.as_str()).is_some_and(|it| !now[it].standby)
-                && !cib.cluster().is_banned(name, node)
+                && is_open(node)
         });
         (places.len() + unplaced.count()).max(1)
     });

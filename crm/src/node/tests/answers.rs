@@ -160,7 +160,7 @@ fn events_and_the_fencing_history_of_other_nodes_name_the_user() {
     };
     request_as(&mut cluster, "ada", ControlRequest::Restart { resource: resource("web").into() });
     request_as(&mut cluster, "bob", node_mode("beta", Some(NodeMode::Standby)));
-    request_as(&mut cluster, "cy", super::cluster::apply(&file(THREE, "")));
+    request_as(&mut cluster, "cy", apply(&file(THREE, "")));
     request_as(&mut cluster, "dan", ControlRequest::Fence { node: node("gamma"), purpose: Default::default() });
     cluster.lose("gamma");
     cluster.settle();
@@ -219,24 +219,30 @@ fn an_unmanaged_clone_lacks_an_instance_also_after_a_cleanup() {
     let clone = service("many") + "[clones.all]\nresource = \"many\"\n";
     let unmanaged = clone.clone() + "managed = false\n";
     let avoiding = unmanaged.clone() + "avoid = [\"gamma\"]\n";
-    // The file, the mode of gamma, and the wanted instances after the one on gamma has ended.
-    for (rest, mode, wanted) in [
-        (&unmanaged, None, 3),
-        (&(clone.clone() + "maintenance = true\n"), None, 3),
-        (&clone, Some(NodeMode::Maintenance), 3),
-        (&unmanaged, Some(NodeMode::Standby), 2),
-        (&avoiding, None, 2),
+    // The file, the mode of gamma, the node whose instance ends, and the wanted instances.
+    for (rest, mode, ended, wanted) in [
+        (&unmanaged, None, "gamma", 3),
+        (&(clone.clone() + "maintenance = true\n"), None, "gamma", 3),
+        (&clone, Some(NodeMode::Maintenance), "gamma", 3),
+        (&unmanaged, Some(NodeMode::Standby), "gamma", 2),
+        (&unmanaged, Some(NodeMode::Standby), "beta", 3),
+        (&avoiding, None, "gamma", 2),
+        (&avoiding, None, "beta", 3),
     ] {
         let mut cluster = Cluster::idle(THREE, &clone);
         cluster.change("beta", apply(&file(THREE, rest)));
         cluster.change("beta", node_mode("gamma", mode));
         cluster.run();
-        assert!(cluster.running.remove(&(node("gamma"), "many".to_owned())));
+        assert!(cluster.running.remove(&(node(ended), "many".to_owned())));
         cluster.change("beta", ControlRequest::Cleanup { resource: None, node: None });
         cluster.run();
         for on in THREE {
             let many = cluster.summary(on).resources.remove(0);
-            assert_eq!((many.running().instances, many.wanted.instances), (2, wanted), "{rest} {mode:?} on {on}");
+            assert_eq!(
+                (many.running().instances, many.wanted.instances),
+                (2, wanted),
+                "{rest} {mode:?} {ended} on {on}"
+            );
         }
     }
 }

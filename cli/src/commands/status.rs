@@ -7,6 +7,7 @@ use crate::failure::Failure;
 use crate::overview::state_label;
 use crate::render::status::{StatusSection, format_status};
 use crate::render::time::Clock;
+use api::health::is_down;
 use api::summary::Summary;
 
 /// Exit status if a named node or resource is down.
@@ -15,7 +16,7 @@ const DOWN: u8 = 5;
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Show only these nodes with their resources, or these resources, groups or clones. The exit status is 5 if a
-    /// named node is not online, or a named resource is neither started nor degraded
+    /// named node is not online, or a named resource is down, or neither started nor degraded
     #[arg(value_name = "NODE|RESOURCE")]
     names: Vec<String>,
     /// Show only nodes and resources in one of these states, such as `down,unclean`
@@ -128,7 +129,7 @@ impl Args {
                     let failure = Failure::usage(format!("there is no node or resource {name}"));
                     return Err(failure.hint(format!("to show only this section, write: --section {name}")));
                 }
-                None => find_parts(summary, name)?.iter().all(|part| part.state.is_up()),
+                None => find_parts(summary, name)?.iter().all(|part| part.state.is_up() && !is_down(part)),
             };
         }
         let has_state = |state: &str| self.state.is_empty() || self.state.iter().any(|it| it == state);
@@ -185,6 +186,20 @@ mod tests {
             args.select(&mut summary).expect("no names");
             assert_eq!(summary.resources.len(), down);
         }
+    }
+
+    #[test]
+    fn a_clone_without_its_primary_is_down_since_an_unknown_time() {
+        let mut summary: Summary = serde_json::from_value(crate::overview::examples::healthy()).expect("a summary");
+        let db = summary.resources.iter_mut().find(|it| it.wanted.promoted > 0).expect("a promotable clone");
+        (db.promoted, db.lacks_promoted) = (Vec::new(), true);
+        db.instances.iter_mut().for_each(|it| it.promoted = false);
+        let names = vec![db.name.to_string()];
+        let args = Args { names, state: Vec::new(), section: Vec::new(), watch: false, json: false };
+        assert!(!args.select(&mut summary).expect("a known name"));
+        let clock = crate::overview::examples::clock();
+        let text = format_status(&summary, &[StatusSection::Resources], &clock, crate::output::Paint(false));
+        assert!(text.contains("DOWN") && !text.contains(" for "), "{text}");
     }
 
     #[test]

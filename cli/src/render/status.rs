@@ -225,6 +225,8 @@ fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
             let down = if summary.quorum.quorate && !is_down(resource) { "down " } else { "" };
             Some(format!("{down}{} {}", if it.began_earlier { "over" } else { "for" }, clock.age(it.down_since_ms)))
         }
+        // The time of the last start says nothing about the loss of an instance.
+        _ if resource.state.is_up() && (is_down(resource) || resource.missing() > 0) => None,
         _ => resource.since_ms.map(|since| format!("for {}", clock.age(since))),
     };
     let ages: Vec<String> = resources.iter().map(|resource| since(resource).unwrap_or_default()).collect();

@@ -166,7 +166,7 @@ fn find_problems(summary: &Summary) -> Vec<Problem> {
         add(ProblemSource::PlannedWork, Health::Warning, &node.name, text);
     }
     for (index, resource) in summary.resources.iter().enumerate() {
-        if let Some((health, text)) = find_resource_problem(resource) {
+        if let Some((health, text)) = find_resource_problem(summary, resource) {
             add(ProblemSource::Resource(index), health, &resource.name, text);
         }
     }
@@ -182,9 +182,12 @@ fn find_problems(summary: &Summary) -> Vec<Problem> {
     findings
 }
 
-fn find_resource_problem(resource: &ResourceSummary) -> Option<(Health, String)> {
+fn find_resource_problem(summary: &Summary, resource: &ResourceSummary) -> Option<(Health, String)> {
     let (name, state) = (&resource.name, resource.state);
     let why = resource.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
+    if is_down(resource) && !summary.quorum.quorate && !resource.is_serving() {
+        return Some((Health::Critical, format!("the state of {name} is unknown{why}")));
+    }
     if is_down(resource) {
         let state = if has_failed_instance(resource) && state.is_up() { ResourceCondition::Failed } else { state };
         let has_failed = matches!(state, ResourceCondition::Failed | ResourceCondition::Blocked);

@@ -156,7 +156,7 @@ fn run_commands(scenario: &mut Transcript<'_>) -> Result<(), String> {
     until("alpha has stopped everything", || {
         Ok(hosts
             .paceline("alpha", &["health"])
-            .is_err_and(|output| output.contains("no quorum") && output.contains("web is down")))
+            .is_err_and(|output| output.contains("no quorum") && output.contains("the state of web is unknown")))
     })?;
     scenario.ask("alpha", "health")?;
     hosts.paceline("alpha", &["config", "draft", &draft])?;

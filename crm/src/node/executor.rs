@@ -99,5 +99,6 @@ impl LocalExecutor {
 
 /// Returns the services that may be unmanaged, by the names that executors know.
 pub(crate) fn unmanaged_services(cib: &Cib) -> BTreeSet<ResourceId> {
-    cib.definitions.possibly_unmanaged().iter().map(|it| cib.durable.service_names.service_of(it)).collect()
+    let frozen = crate::planning::possibly_frozen(cib);
+    cib.definitions.possibly_unmanaged().union(&frozen).map(|it| cib.durable.service_names.service_of(it)).collect()
 }

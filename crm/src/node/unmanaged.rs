@@ -1,11 +1,11 @@
 //! Duties of the DC for services that people may start by hand. Both need a clock, which the CIB lacks:
 //!
-//! - It reports what rules make unmanaged, so that probes follow the end of a maintenance window. It also reports
-//!   the parameters that rules give to unmanaged services, and the probes that they prevent.
+//! - It reports what rules and missing tickets make unmanaged, so that probes follow the end of a maintenance window or
+//!   a freeze. It also reports the parameters that rules give to unmanaged services, and the probes that they prevent.
 //! - It has nodes in maintenance mode probed before a dormant service starts: one that is down, and for which no start
 //!   was planned. A failover does not wait for these nodes, whose agents may not work.
 
-use crate::planning::{Situation, settings_at, unmanaged_at};
+use crate::planning::{Situation, frozen_at, settings_at, unmanaged_at};
 use crate::schedule::{Schedule, performed};
 use cib::{Cib, ParameterDigests, UnmanagedByRules, UnmanagedChange};
 use config::written::Resource;
@@ -76,6 +76,7 @@ pub(super) fn changed_rules(situation: &Situation<'_>) -> Option<UnmanagedChange
     if cib.definitions.possibly_unmanaged().iter().any(|it| cib.definitions.may_be_managed(it)) && !managed.is_empty() {
         now.resources.extend(unmanaged_at(cib, wall_ms).into_iter().filter(|it| cib.definitions.may_be_managed(it)));
     }
+    now.resources.extend(frozen_at(cib, wall_ms));
     let sets = cib.definitions.written.nodes.iter().flat_map(|it| &it.attributes);
     if sets.flat_map(|it| &it.values).any(|it| it.name == "maintenance") {
         let settings = settings_at(cib, wall_ms);
@@ -148,10 +149,10 @@ fn changed_parameters(situation: &Situation<'_>) -> Option<UnmanagedChange> {
 pub(super) fn describe(change: &UnmanagedChange) -> String {
     match change {
         UnmanagedChange::Rules(it) if it.is_empty() => {
-            "no rule sets maintenance mode or makes a resource unmanaged".to_owned()
+            "no rule sets maintenance mode, and no rule or missing ticket makes a resource unmanaged".to_owned()
         }
         UnmanagedChange::Rules(UnmanagedByRules { resources, nodes, unprobed }) => format!(
-            "rules make {} unmanaged, put {} in maintenance mode, and prevent {}",
+            "rules or missing tickets make {} unmanaged; rules put {} in maintenance mode, and prevent {}",
             api::format_count(resources.len(), "resource"),
             api::format_count(nodes.len(), "node"),
             api::format_count(unprobed.len(), "awaited probe")

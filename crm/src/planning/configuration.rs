@@ -3,6 +3,7 @@
 
 use super::Situation;
 use super::settings::{Settings, find_resource, overriding_set};
+use super::ticket::ticket_dependents;
 use cib::{Activity, Cib, RollOutStage};
 use config::written::possible_values;
 use config::{MetaAttributes, NodeId, NodeMode, OperationName, PropertyOptions, ResourceId, Role, Score};
@@ -221,20 +222,13 @@ fn spare_fenced_nodes(configuration: &mut Arc<Configuration>, situation: &Situat
     let configuration = Arc::make_mut(configuration);
     let others = situation.members.iter().filter(|member| !fenced.contains(member));
     let running: BTreeSet<ResourceId> = others.flat_map(|node| cib.cluster().possibly_running(node)).collect();
-    let runs = |resource: &Resource| {
-        resource.with_contents().iter().any(|part| running.iter().any(|it| it.base_name() == part.id))
-    };
-    for constraint in &mut configuration.constraints.tickets {
-        let members = constraint.sets.iter().flat_map(|set| &set.members);
-        let mut names: BTreeSet<&String> = members.chain([&constraint.resource]).collect();
-        let tags = configuration.tags.iter().filter(|tag| names.contains(&tag.id)).flat_map(|tag| &tag.members);
-        names.extend(tags.collect::<Vec<_>>());
-        let is_named = |part: &&Resource| {
-            names.contains(&part.id) || part.template.as_ref().is_some_and(|template| names.contains(template))
-        };
-        let mut resources = configuration.resources.iter().flat_map(Resource::with_contents).filter(is_named);
-        if constraint.loss_policy == Some(LossPolicy::Fence) && !resources.any(runs) {
-            constraint.loss_policy = Some(LossPolicy::Stop);
+    let runs = |part: &&Resource| running.iter().any(|it| it.base_name() == part.id);
+    for at in 0..configuration.constraints.tickets.len() {
+        let constraint = &configuration.constraints.tickets[at];
+        if constraint.loss_policy == Some(LossPolicy::Fence)
+            && !ticket_dependents(configuration, constraint).iter().any(runs)
+        {
+            configuration.constraints.tickets[at].loss_policy = Some(LossPolicy::Stop);
         }
     }
 }

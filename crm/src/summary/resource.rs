@@ -110,7 +110,8 @@ fn summarize_instance(
             _ => None,
         },
         unmonitored: history.records.iter().all(|it| it.report.interval.is_none())
-            && !cib.cluster().is_managed(node, id),
+            && (!cib.cluster().is_managed(node, id)
+                || schedule.is_some_and(|it| it.frozen.contains_key(id.base_name()))),
         outdated: cib.status.is_restart_due(id, history)
             || schedule
                 .and_then(|it| it.outdated.get(&(node.clone(), id.clone())).copied())
@@ -190,15 +191,14 @@ pub(super) fn summarize_resource(
     let unstoppable = unstoppable_note(cib, name, &places);
     let wanted = wanted_instances(cib, now, name, schedule);
     let frozen = schedule.and_then(|it| it.frozen.get(name));
+    let instances = known.iter().zip(&places).filter_map(|(known, it)| summarize_instance(cib, schedule, known, it));
+    let instances = Vec::from_iter(instances);
+    let monitoring = if instances.iter().any(|it| it.unmonitored) { "; monitoring is off" } else { "" };
     ResourceSummary {
         lacks_promoted: promoted.is_empty()
             && schedule.is_some_and(|it| it.unpromoted.contains_key(name) || it.wait_reasons.contains_key(name))
             && wanted.promoted > 0,
-        instances: known
-            .iter()
-            .zip(&places)
-            .filter_map(|(known, place)| summarize_instance(cib, schedule, known, place))
-            .collect(),
+        instances,
         wanted,
         planned: schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default(),
         wait_reason: schedule
@@ -243,7 +243,7 @@ pub(super) fn summarize_resource(
                         .then(|| "not promoted until all instances of its old definition have stopped".to_owned())
                 })
                 .or(unstoppable)
-                .or_else(|| frozen.map(|why| format!("is left as it is: {why}")))
+                .or_else(|| frozen.map(|why| format!("is left as it is: {why}{monitoring}")))
                 .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
                 .or_else(|| Some(format!("must wait: {}", schedule?.wait_reasons.get(name)?)))

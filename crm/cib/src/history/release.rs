@@ -1,4 +1,4 @@
-//! End of an unmanaged period: of maintenance mode, or of `managed = false`.
+//! End of an unmanaged period: of maintenance mode, of `managed = false`, or of a freeze by a missing ticket.
 //!
 //! In the meantime, people may have started and stopped services by hand. So a service that was stopped is probed
 //! before it may start anywhere, and one that ran may be found stopped without counting as failed.
@@ -27,7 +27,7 @@ pub enum UnmanagedChange {
     Redefine(BTreeSet<ResourceId>),
 }
 
-/// Parts of the cluster that are unmanaged only because a rule holds.
+/// Parts of the cluster that are unmanaged only because a rule holds, or a ticket is missing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnmanagedByRules {
     /// Unmanaged primitives.

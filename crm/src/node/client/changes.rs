@@ -5,7 +5,7 @@ use crate::node::member::Answer;
 use crate::node::plan::roll_out::is_on;
 use crate::node::plan::scheduler_request::RequestSubject;
 use crate::node::plan::what_if::unsynced_refusal;
-use crate::planning::unmanaged_at;
+use crate::planning::{frozen_at, unmanaged_at};
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal, Revocation};
 use api::{Attribute, AttributeTarget, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange};
@@ -265,6 +265,11 @@ fn check_restart(member: &Member, now: Moment, resource: &ResourceId) -> Result<
             crate::summary::manage_command(member.cib(), &name),
         );
         return Err(RefusedChange::new(Refusal::Invalid, message, Some(&format!("first run: {hint}"))));
+    }
+    let frozen = frozen_at(member.cib(), now.wall_ms);
+    if let Some(name) = member.cib().definitions.primitives(resource).into_iter().find(|it| frozen.contains(it)) {
+        let message = format!("nothing was restarted: {name} is unmanaged, because its ticket is missing");
+        return Err(RefusedChange::new(Refusal::Invalid, message, Some("to see the tickets: paceline ticket list")));
     }
     Ok(())
 }

@@ -37,7 +37,8 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
     let loses_quorum =
         now.quorum.quorate && !gone.is_empty() && !keeps_quorum && now.members.iter().any(|node| !gone.contains(node));
     let unmanaged = now.cib.cluster().unmanaged_services(|_| true).into_iter();
-    let released = unmanaged.filter(|(node, id)| after.cib.cluster().is_managed(node, id));
+    let later = after.cib.cluster();
+    let released = unmanaged.filter(|(node, id)| later.is_managed(node, id) && !later.is_unmanaged(node, id));
     Preview {
         outages: outages(now.cib, after, schedule, &leaving),
         // Without quorum, nothing shows when they end.

@@ -1,7 +1,7 @@
 //! Tests for tickets: resources that depend on one run while this site holds it, across views, lost nodes and restarts.
 
 use super::THREE;
-use super::cluster::{Cluster, node, service};
+use super::cluster::{Cluster, node, refusal, resource, service};
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::health::{is_down, sorted_problems};
 use api::risk::RiskKind;
@@ -225,5 +225,55 @@ fn a_frozen_service_is_shown_as_unmanaged_also_after_its_failure() {
         assert!(cluster.summary("beta").risks.iter().any(|it| it.text.starts_with("web may still run without")));
         cluster.failing.insert("check web".to_owned());
         cluster.pass(Duration::from_secs(30));
+    }
+}
+
+fn frozen() -> Cluster {
+    let mut cluster = started("loss-policy = \"freeze\"\n");
+    say(&mut cluster, "here", TicketEdit::Grant);
+    say(&mut cluster, "here", TicketEdit::Revoke);
+    cluster
+}
+
+fn clean_up(cluster: &mut Cluster) {
+    cluster.change("beta", ControlRequest::Cleanup { resource: None, node: None });
+    cluster.pass(Duration::from_secs(30));
+}
+
+/// The test cluster panics if a second copy starts.
+#[test]
+fn the_end_of_a_freeze_finds_a_service_that_was_moved_by_hand() {
+    for (is_cleaned, is_granted) in [(false, true), (true, true), (false, false), (true, false)] {
+        let mut cluster = frozen();
+        assert!(cluster.running.remove(&(node("alpha"), "web".to_owned())));
+        cluster.pass(Duration::from_secs(30));
+        if is_cleaned {
+            clean_up(&mut cluster);
+        }
+        cluster.running.insert((node("gamma"), "web".to_owned()));
+        if is_granted {
+            say(&mut cluster, "here", TicketEdit::Grant);
+        } else {
+            let needs = "[[ticket]]\nticket = \"here\"\nresource = \"web\"\n";
+            cluster.change_file("beta", &(service("web") + &service("free") + needs));
+            cluster.pass(Duration::from_secs(30));
+        }
+        let copies = cluster.running.iter().filter(|(_, service)| service == "web").count();
+        assert_eq!(copies, usize::from(is_granted), "{is_cleaned} {is_granted}: {}", cluster.last_events(40));
+    }
+}
+
+#[test]
+fn a_frozen_service_is_not_repaired_or_restarted_and_shows_the_end_of_its_monitor() {
+    let mut cluster = frozen();
+    let unmanaged = crate::node::executor::unmanaged_services(cluster.nodes["alpha"].cib());
+    assert!(unmanaged.contains("web") && !unmanaged.contains("free"));
+    let restart = ControlRequest::Restart { resource: resource("web").into() };
+    assert!(refusal(cluster.ask("beta", restart)).contains("its ticket is missing"));
+    for is_monitored in [true, false] {
+        let web = cluster.summary("beta").resources.remove(0);
+        assert_eq!(web.instances[0].unmonitored, !is_monitored);
+        assert_eq!(web.note.is_some_and(|it| it.ends_with("monitoring is off")), !is_monitored);
+        clean_up(&mut cluster);
     }
 }

@@ -13,7 +13,7 @@ use config::TicketConstraint;
 use config::written::Origin;
 use scheduler::role::Role;
 use scheduler::situation::{LossPolicy, Situation};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum TicketCommand {
@@ -69,19 +69,24 @@ pub(crate) fn run(command: TicketCommand, context: &Context<'_>) -> Result<(), F
             (ticket, TicketEdit::Activate, done)
         }
     };
-    let expected = if matches!(edit, TicketEdit::Grant | TicketEdit::Activate) {
-        ExpectedResult::Well
-    } else {
-        ExpectedResult::Unused(ticket.clone())
+    let mut client = context.connect()?;
+    let expected = match edit {
+        TicketEdit::Grant | TicketEdit::Activate if how.wait => ExpectedResult::Changed {
+            names: dependents(&running_situation(&mut client)?, &ticket),
+            stops_others: false,
+        },
+        TicketEdit::Grant | TicketEdit::Activate => ExpectedResult::Well,
+        _ => ExpectedResult::Unused(ticket.clone()),
     };
     let edit = OverrideEdit::Ticket { ticket, edit };
-    how.request_or_preview(
-        &mut context.connect()?,
-        &ControlRequest::Override { edit },
-        &clean(&done),
-        expected,
-        context,
-    )
+    how.request_or_preview(&mut client, &ControlRequest::Override { edit }, &clean(&done), expected, context)
+}
+
+/// Returns the names of the primitives that depend on a ticket.
+fn dependents(situation: &Situation, ticket: &str) -> BTreeSet<String> {
+    let facts = scheduler::facts::read(situation);
+    let rules = scheduler::constraint::resolve(&facts).tickets.into_iter().filter(|rule| rule.ticket == ticket);
+    rules.flat_map(|rule| facts.primitives(rule.resource)).map(|at| facts[at].base.to_string()).collect()
 }
 
 /// Describes the resources that still use a ticket, for example in maintenance mode or after a failed stop.

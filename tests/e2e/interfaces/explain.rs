@@ -167,6 +167,11 @@ pub fn tickets() -> Result<(), String> {
         sandbox.paceline("beta", &["resource", "manage", "web"])?;
         say(&["revoke", "here"])?;
         runs(0)?;
+        sandbox.paceline("beta", &["resource", "unmanage", "web"])?;
+        for _ in ["it goes down", "it was down before"] {
+            let grant = sandbox.run_on("beta", &["ticket", "grant", "here", "--yes", "--wait"])?;
+            grant.expect_output(1, &["web should run and does not"])?;
+        }
         sandbox.running_node("free")?;
         sandbox.check_cluster(&NODES)
     })

@@ -76,7 +76,10 @@ pub(super) fn changed_rules(situation: &Situation<'_>) -> Option<UnmanagedChange
     if cib.definitions.possibly_unmanaged().iter().any(|it| cib.definitions.may_be_managed(it)) && !managed.is_empty() {
         now.resources.extend(unmanaged_at(cib, wall_ms).into_iter().filter(|it| cib.definitions.may_be_managed(it)));
     }
-    now.resources.extend(frozen_at(cib, wall_ms));
+    for (name, is_frozen) in frozen_at(cib, wall_ms) {
+        now.resources.extend(is_frozen.then(|| name.clone()));
+        now.without_ticket.insert(name);
+    }
     let sets = cib.definitions.written.nodes.iter().flat_map(|it| &it.attributes);
     if sets.flat_map(|it| &it.values).any(|it| it.name == "maintenance") {
         let settings = settings_at(cib, wall_ms);
@@ -148,10 +151,10 @@ fn changed_parameters(situation: &Situation<'_>) -> Option<UnmanagedChange> {
 /// Returns the text of the event for a change.
 pub(super) fn describe(change: &UnmanagedChange) -> String {
     match change {
-        UnmanagedChange::Rules(it) if it.is_empty() => {
+        UnmanagedChange::Rules(it) if it.resources.is_empty() && it.nodes.is_empty() && it.unprobed.is_empty() => {
             "no rule sets maintenance mode, and no rule or missing ticket makes a resource unmanaged".to_owned()
         }
-        UnmanagedChange::Rules(UnmanagedByRules { resources, nodes, unprobed }) => format!(
+        UnmanagedChange::Rules(UnmanagedByRules { resources, nodes, unprobed, .. }) => format!(
             "rules or missing tickets make {} unmanaged; rules put {} in maintenance mode, and prevent {}",
             api::format_count(resources.len(), "resource"),
             api::format_count(nodes.len(), "node"),

@@ -2,10 +2,10 @@
 
 use super::settings_at;
 use crate::schedule::configured_name;
-use cib::{Activity, Cib};
+use cib::{Activity, Cib, History};
 use config::{ResourceId, Role};
 use scheduler::situation::{Configuration, LossPolicy, Resource, TicketConstraint};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the resources that a constraint names directly, by tag or by template, with their contents.
 pub(super) fn ticket_dependents<'c>(
@@ -30,28 +30,27 @@ pub(crate) fn possibly_frozen(cib: &Cib) -> BTreeSet<ResourceId> {
     freezing.flat_map(|it| ticket_dependents(written, it)).filter_map(|it| configured_name(&it.id)).collect()
 }
 
-/// Returns the primitives that are frozen at this time, in milliseconds since 1970. One that has stopped since stays in
-/// the list until its ticket returns, because an operator may be moving it by hand.
-pub(crate) fn frozen_at(cib: &Cib, wall_ms: u64) -> BTreeSet<ResourceId> {
+/// Returns the primitives that lack a ticket with the policy `freeze` at this time, in milliseconds since 1970. The
+/// value is `true` for those that are frozen, because they run in the role that needs the ticket.
+pub(crate) fn frozen_at(cib: &Cib, wall_ms: u64) -> BTreeMap<ResourceId, bool> {
+    let mut found = BTreeMap::new();
     if possibly_frozen(cib).is_empty() {
-        return BTreeSet::new();
+        return found;
     }
     let settings = settings_at(cib, wall_ms);
     let facts = settings.facts();
-    let mut frozen = BTreeSet::new();
-    for rule in scheduler::constraint::resolve(facts).tickets {
-        if rule.loss_policy != LossPolicy::Freeze || cib.has_ticket(&rule.ticket).is_some() {
-            continue;
-        }
-        let has_role = |name: &ResourceId| {
-            let mut histories = cib.status.nodes.histories_of(name.as_str()).map(|(.., it)| it);
-            histories.any(|it| {
-                matches!(it.activity(), Activity::Active | Activity::Doubtful)
-                    && rule.role.is_none_or(|role| (role == Role::Promoted) == it.is_promoted())
-            })
+    let rules = scheduler::constraint::resolve(facts).tickets;
+    for rule in rules.iter().filter(|it| it.loss_policy == LossPolicy::Freeze && cib.has_ticket(&it.ticket).is_none()) {
+        let has_role = |it: &History| {
+            // After a failed monitor, the scheduler keeps the service on its node until a stop or a probe.
+            let has_failed = it.records.iter().max_by_key(|it| it.call).is_some_and(|it| it.is_failure());
+            (it.activity() == Activity::Active || has_failed)
+                && rule.role.is_none_or(|role| (role == Role::Promoted) == it.is_promoted())
         };
-        let names = facts.primitives(rule.resource).into_iter().filter_map(|it| configured_name(&facts[it].id));
-        frozen.extend(names.filter(|it| cib.status.by_rules.resources.contains(it) || has_role(it)));
+        for name in facts.primitives(rule.resource).into_iter().filter_map(|it| configured_name(&facts[it].id)) {
+            let is_frozen = cib.status.nodes.histories_of(name.as_str()).any(|(.., it)| has_role(it));
+            *found.entry(name).or_default() |= is_frozen;
+        }
     }
-    frozen
+    found
 }

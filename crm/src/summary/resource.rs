@@ -193,7 +193,8 @@ pub(super) fn summarize_resource(
     let frozen = schedule.and_then(|it| it.frozen.get(name));
     let instances = known.iter().zip(&places).filter_map(|(known, it)| summarize_instance(cib, schedule, known, it));
     let instances = Vec::from_iter(instances);
-    let monitoring = if instances.iter().any(|it| it.unmonitored) { "; monitoring is off" } else { "" };
+    let unmonitored = instances.iter().find(|it| it.unmonitored && frozen.is_some());
+    let monitoring = unmonitored.map(|it| format!("; monitoring is off on {}", it.node)).unwrap_or_default();
     ResourceSummary {
         lacks_promoted: promoted.is_empty()
             && schedule.is_some_and(|it| it.unpromoted.contains_key(name) || it.wait_reasons.contains_key(name))

@@ -37,12 +37,16 @@ pub struct UnmanagedByRules {
     /// Probes that rules prevent. Has only those for which a leaving node would wait.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unprobed: BTreeSet<(NodeId, ResourceId)>,
+    /// Primitives that lack a ticket with the policy `freeze`, whether they run or not. An operator may take them all
+    /// as unmanaged, so they are probed when they leave this set.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub without_ticket: BTreeSet<ResourceId>,
 }
 
 impl UnmanagedByRules {
     /// Returns `true` if no such rule holds.
     pub fn is_empty(&self) -> bool {
-        self.resources.is_empty() && self.nodes.is_empty() && self.unprobed.is_empty()
+        *self == UnmanagedByRules::default()
     }
 }
 
@@ -154,7 +158,13 @@ impl Cib {
     /// Applies a decision. [`Cib::release`] must follow.
     pub(crate) fn change_unmanaged(&mut self, change: &UnmanagedChange) {
         match change {
-            UnmanagedChange::Rules(results) => self.status.by_rules.clone_from(results),
+            UnmanagedChange::Rules(results) => {
+                let before = std::mem::replace(&mut self.status.by_rules, results.clone());
+                for name in before.without_ticket.difference(&results.without_ticket) {
+                    let stopped = self.select_instances(name, |it| it.activity() == Activity::Inactive);
+                    stopped.iter().for_each(|(node, id)| self.probe_again(node, id));
+                }
+            }
             UnmanagedChange::Parameters(digests) => self.set_parameter_digests(digests),
             UnmanagedChange::Probe(names) => {
                 for name in names {

@@ -267,7 +267,9 @@ fn check_restart(member: &Member, now: Moment, resource: &ResourceId) -> Result<
         return Err(RefusedChange::new(Refusal::Invalid, message, Some(&format!("first run: {hint}"))));
     }
     let frozen = frozen_at(member.cib(), now.wall_ms);
-    if let Some(name) = member.cib().definitions.primitives(resource).into_iter().find(|it| frozen.contains(it)) {
+    if let Some(name) =
+        member.cib().definitions.primitives(resource).into_iter().find(|it| frozen.get(it) == Some(&true))
+    {
         let message = format!("nothing was restarted: {name} is unmanaged, because its ticket is missing");
         return Err(RefusedChange::new(Refusal::Invalid, message, Some("to see the tickets: paceline ticket list")));
     }

@@ -264,6 +264,18 @@ fn the_end_of_a_freeze_finds_a_service_that_was_moved_by_hand() {
 }
 
 #[test]
+fn a_frozen_service_that_was_moved_by_hand_is_found_when_its_old_node_is_lost() {
+    let mut cluster = frozen();
+    assert!(cluster.running.remove(&(node("alpha"), "web".to_owned())));
+    cluster.running.insert((node("gamma"), "web".to_owned()));
+    cluster.lose("alpha");
+    cluster.pass(Duration::from_secs(120));
+    let summary = cluster.summary("beta");
+    assert_eq!(summary.resources[0].nodes, [node("gamma")], "{}", cluster.last_events(40));
+    assert!(summary.risks.iter().any(|it| it.text.starts_with("web may still run without")));
+}
+
+#[test]
 fn a_frozen_service_is_not_repaired_or_restarted_and_shows_the_end_of_its_monitor() {
     let mut cluster = frozen();
     let unmanaged = crate::node::executor::unmanaged_services(cluster.nodes["alpha"].cib());
@@ -273,7 +285,7 @@ fn a_frozen_service_is_not_repaired_or_restarted_and_shows_the_end_of_its_monito
     for is_monitored in [true, false] {
         let web = cluster.summary("beta").resources.remove(0);
         assert_eq!(web.instances[0].unmonitored, !is_monitored);
-        assert_eq!(web.note.is_some_and(|it| it.ends_with("monitoring is off")), !is_monitored);
+        assert_eq!(web.note.is_some_and(|it| it.ends_with("monitoring is off on alpha")), !is_monitored);
         clean_up(&mut cluster);
     }
 }

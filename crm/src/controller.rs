@@ -74,8 +74,8 @@ pub(crate) enum ControllerOutput {
     },
     /// An order was delivered: it is pending now, or was refused for this reason.
     Ordered(OrderId, Operation, Result<(), String>),
-    /// The cancellation of a monitor was delivered.
-    Cancelled(NodeId, ResourceId, Duration),
+    /// The cancellation of a monitor was delivered. It was not taken if the monitor has failed in the meantime.
+    Cancellation { node: NodeId, resource: ResourceId, interval: Duration, is_taken: bool },
     /// A change was delivered, with this result.
     Applied(ChangeOrigin, CibChange, Applied),
     /// A new view begins and is not synchronised yet.
@@ -431,7 +431,7 @@ impl Controller {
             {
                 self.on_order(revision, id, operation, fingerprint);
             }
-            (ControllerPhase::Synced(synced), Message::CancelMonitor { node, resource, interval, .. })
+            (ControllerPhase::Synced(synced), Message::CancelMonitor { node, resource, interval, known, .. })
                 if synced.dc == *from =>
             {
                 synced.end_incidents(&mut self.cib);
@@ -439,14 +439,18 @@ impl Controller {
                 synced.count_started_action();
                 self.record_progress();
                 let named = self.cib.durable.service_names.resource_of(&resource);
-                let is_managed = !self.cib.cluster().is_unmanaged(&node, &named);
-                self.cib.status.nodes.cancel_monitor(&node, &named, interval, is_managed);
-                if node == self.me {
-                    self.outputs.push(ControllerOutput::Cancel(resource, interval));
-                } else if self.cib.config.is_remote(&node) {
-                    self.relay(&node, RemoteCommand::CancelMonitor { resource, interval });
+                let failure = self.cib.history(&node, &named).and_then(|it| it.monitor_failure(interval));
+                let is_taken = failure.is_none_or(|it| it.call <= known);
+                if is_taken {
+                    let is_managed = !self.cib.cluster().is_unmanaged(&node, &named);
+                    self.cib.status.nodes.cancel_monitor(&node, &named, interval, is_managed);
+                    if node == self.me {
+                        self.outputs.push(ControllerOutput::Cancel(resource, interval));
+                    } else if self.cib.config.is_remote(&node) {
+                        self.relay(&node, RemoteCommand::CancelMonitor { resource, interval });
+                    }
                 }
-                self.outputs.push(ControllerOutput::Cancelled(node, named, interval));
+                self.outputs.push(ControllerOutput::Cancellation { node, resource: named, interval, is_taken });
             }
             (ControllerPhase::Synced(_), Message::Persisted { generation, digest, .. }) => {
                 self.on_persisted(from, generation, digest);
@@ -612,10 +616,10 @@ impl Controller {
     }
 
     /// Sends the cancellation of a recurring monitor.
-    pub(crate) fn send_cancellation(&mut self, node: NodeId, resource: ResourceId, interval: Duration) {
+    pub(crate) fn send_cancellation(&mut self, node: NodeId, resource: ResourceId, interval: Duration, known: u64) {
         if let Some(ring) = self.ring() {
             let resource = self.cib.durable.service_names.service_of(&resource);
-            self.multicast(&Message::CancelMonitor { ring, node, resource, interval });
+            self.multicast(&Message::CancelMonitor { ring, node, resource, interval, known });
         }
     }
 

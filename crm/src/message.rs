@@ -57,8 +57,9 @@ pub(crate) enum Message {
         /// Fingerprint of the operation's parameters, for the history.
         fingerprint: String,
     },
-    /// Order of the DC to end a recurring monitor.
-    CancelMonitor { ring: RingId, node: NodeId, resource: ResourceId, interval: Duration },
+    /// Order of the DC to end a recurring monitor. It is ignored if the monitor has failed later than call `known`: the
+    /// DC has not seen that failure, and plans again.
+    CancelMonitor { ring: RingId, node: NodeId, resource: ResourceId, interval: Duration, known: u64 },
     /// Confirmation that the sender has this version, and every earlier one, on stable storage.
     Persisted {
         ring: RingId,

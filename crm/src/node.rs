@@ -629,11 +629,13 @@ impl Node {
                     dc_state.on_order(&mut self.member, now, id, &operation, &taken);
                 }
             }
-            ControllerOutput::Cancelled(node, resource, interval) => {
+            ControllerOutput::Cancellation { node, resource, interval, is_taken } => {
                 self.member.moved = true;
-                self.announcer.serving.record_unmonitored(now, &resource, now.wall_ms);
-                let text = event_text::describe_cancel(&node, &resource, interval);
-                self.member.record_event(now, EventKind::Ordered, Some(resource.to_string()), text);
+                if is_taken {
+                    self.announcer.serving.record_unmonitored(now, &resource, now.wall_ms);
+                    let text = event_text::describe_cancel(&node, &resource, interval);
+                    self.member.record_event(now, EventKind::Ordered, Some(resource.to_string()), text);
+                }
                 if let Some(dc_state) = &mut self.dc_state {
                     dc_state.engine.cancel_delivered(&node, &resource, interval);
                 }

@@ -94,6 +94,7 @@ const FAILED_ANSWER_SEEDS: &[u64] = &[
     880_000_988,
     880_002_777,
     880_002_926,
+    957_798_502_181,
 ];
 /// Seeds that once failed with planned work.
 const FAILED_PLANNED_SEEDS: [u64; 29] = [

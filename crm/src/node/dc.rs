@@ -581,7 +581,7 @@ impl DcState {
                     member.controller.submit_change(CibChange::Forget { node, resource, known });
                 }
                 TransitionCommand::Cancel(node, resource, interval) => {
-                    member.controller.send_cancellation(node, resource, interval)
+                    member.controller.send_cancellation(node, resource, interval, known)
                 }
                 TransitionCommand::Fence(target, incarnation, failed, reason) => {
                     let wall_ms = now.wall_ms;

@@ -6,6 +6,7 @@ mod answer;
 mod answers;
 mod blocked;
 mod broken_agents;
+mod cancelled_monitors;
 mod chaos;
 mod clones;
 mod cluster;

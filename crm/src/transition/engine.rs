@@ -220,8 +220,15 @@ impl Engine {
             }
             ActionKind::Mark { .. } => self.stages.finish_action(place),
             ActionKind::CancelMonitor { node, resource, interval } => {
-                self.cancels_said += 1;
-                commands.push(TransitionCommand::Cancel(node.clone(), resource.clone(), *interval));
+                // A cancellation deletes the failure. That must wait for the operation that reacts to it.
+                let has_failed = cib.history(node, resource).is_some_and(|it| it.monitor_failure(*interval).is_some());
+                let ends_it = |it: &Operation| it.node == *node && it.resource == *resource && it.name.ends_monitors();
+                if has_failed && self.graph.actions.iter().filter_map(|it| performed(&it.kind)).any(ends_it) {
+                    self.stages.finish_action(place);
+                } else {
+                    self.cancels_said += 1;
+                    commands.push(TransitionCommand::Cancel(node.clone(), resource.clone(), *interval));
+                }
             }
             ActionKind::Unfence { node, .. } if cib.fencing().is_unfenced(node) => self.stages.finish_action(place),
             ActionKind::Unfence { node, incarnation } => {

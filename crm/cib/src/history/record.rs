@@ -534,6 +534,12 @@ impl History {
         }
     }
 
+    /// Returns the last result of the recurring monitor with this interval, if it is a failure.
+    #[must_use]
+    pub fn monitor_failure(&self, interval: Duration) -> Option<&OperationRecord> {
+        self.records.iter().find(|it| it.report.interval == Some(interval) && it.is_failure())
+    }
+
     /// Deletes the results, the pending orders and the last failure of a recurring operation that has ended.
     pub fn end_operation(&mut self, key: OperationKey) {
         self.records.retain(|record| record.key() != key);

@@ -333,8 +333,13 @@ fn record() -> String {
         cluster.say("alpha", &message.encode().unwrap());
     }
     let (dc, interval) = (cluster.dc(), Duration::from_secs(10));
-    let cancel =
-        Message::CancelMonitor { ring: ring.clone(), node: node("alpha"), resource: resource("web"), interval };
+    let cancel = Message::CancelMonitor {
+        ring: ring.clone(),
+        node: node("alpha"),
+        resource: resource("web"),
+        interval,
+        known: 0,
+    };
     cluster.say(dc.as_str(), &cancel.encode().unwrap());
     let record = r#"{"wall_ms":7,"node":"alpha","id":7,"user":"root","request":"apply","result":{"applied":7}}"#;
     let audit = Message::Audit { ring: ring.clone(), record: serde_json::from_str(record).unwrap() };

@@ -15,7 +15,7 @@ fn blocking() -> String {
 }
 
 /// Returns a cluster whose primary runs on alpha. Each node can be promoted.
-fn with_primary(text: &str) -> Cluster {
+pub(super) fn with_primary(text: &str) -> Cluster {
     let mut cluster = Cluster::started(THREE, text);
     for (host, score) in THREE.iter().zip(["30", "20", "10"]) {
         cluster.set_attribute(host, "master-many", Some(score));

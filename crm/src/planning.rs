@@ -163,7 +163,7 @@ fn complete_schedule(
         intended: intended_stops(situation.cib, facts, &answer),
         blocked_starts: blocked_starts(&answer),
         wait_reasons: blocked_by_maintenance(&answer).chain(held.blocked).collect(),
-        frozen: answer.frozen.iter().filter_map(|(id, why)| Some((configured_name(id)?, why.to_string()))).collect(),
+        frozen: ticket::planned_freezes(facts, &answer),
         standby: standby_nodes(facts),
         staying: BTreeMap::new(),
         after_jobs: BTreeMap::new(),

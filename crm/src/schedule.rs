@@ -29,8 +29,8 @@ pub struct Schedule {
     pub blocked_starts: BTreeMap<ResourceId, String>,
     /// Reasons why primitives wait for the stop of another resource, a secret or an operator.
     pub wait_reasons: BTreeMap<ResourceId, String>,
-    /// Primitives that are unmanaged because a ticket is missing, with the reason.
-    pub frozen: BTreeMap<ResourceId, String>,
+    /// Primitives that are unmanaged because a ticket is missing.
+    pub frozen: BTreeMap<ResourceId, Freeze>,
     /// Nodes put in standby by `on-fail`.
     pub standby: BTreeSet<NodeId>,
     /// Reasons why actions must wait.
@@ -102,6 +102,15 @@ impl RestartPause {
 pub struct Graph {
     /// List of actions, indexed by [`ActionId`].
     pub actions: Vec<Action>,
+}
+
+/// Effect of `loss-policy = "freeze"` on a primitive.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Freeze {
+    /// Missing ticket, as a sentence.
+    pub reason: String,
+    /// Nodes of the frozen instances. Those in a role that needs no ticket stay managed.
+    pub nodes: BTreeSet<NodeId>,
 }
 
 /// Index of an action in its graph.

@@ -40,7 +40,7 @@ pub struct TestOptions {
     /// Skip rustfmt and clippy
     #[arg(long)]
     no_lints: bool,
-    /// Also run slow tests, which take about three hours on two cores
+    /// Also run slow tests, which take about four hours on two cores
     #[arg(long)]
     all: bool,
 }

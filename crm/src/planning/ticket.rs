@@ -1,9 +1,11 @@
 //! Resources that depend on tickets, and those that the loss of a ticket makes unmanaged (`loss-policy = "freeze"`).
 
 use super::settings_at;
-use crate::schedule::configured_name;
+use crate::schedule::{Freeze, configured_name};
 use cib::{Activity, Cib, History};
-use config::{ResourceId, Role};
+use config::{NodeId, ResourceId, Role};
+use scheduler::facts::Facts;
+use scheduler::schedule::Schedule;
 use scheduler::situation::{Configuration, LossPolicy, Resource, TicketConstraint};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -53,4 +55,16 @@ pub(crate) fn frozen_at(cib: &Cib, wall_ms: u64) -> BTreeMap<ResourceId, bool> {
         }
     }
     found
+}
+
+/// Returns the primitives that the scheduler has frozen.
+pub(super) fn planned_freezes(facts: &Facts<'_>, answer: &Schedule) -> BTreeMap<ResourceId, Freeze> {
+    let mut all = BTreeMap::<_, Freeze>::new();
+    for (id, reason) in &answer.frozen {
+        let (Some(name), Some(at)) = (configured_name(id), facts.resource_named(id)) else { continue };
+        let freeze = all.entry(name).or_default();
+        freeze.reason = reason.to_string();
+        freeze.nodes.extend(facts[at].on.iter().filter_map(|&node| NodeId::new(&facts[node].name).ok()));
+    }
+    all
 }

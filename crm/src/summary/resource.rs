@@ -2,7 +2,7 @@
 
 use super::derive::{end_maintenance, has_lasting_effect, is_disabled, is_in_maintenance, is_managed};
 use super::wanted::wanted_instances;
-use crate::schedule::{Schedule, TargetPlace};
+use crate::schedule::{Freeze, Schedule, TargetPlace};
 use api::join_names;
 use api::summary::{InstanceSummary, ResourceCondition, ResourceSummary};
 use cib::{Activity, BlockedResource, Cib, History, InstanceHistory, NodeState};
@@ -10,6 +10,7 @@ use config::{AgentRef, NodeId, OnFail, OperationName, ResourceId, Service};
 use resource_agents::ActionReport;
 use scheduler::facts::Facts;
 use scheduler::reason::Reason;
+use std::collections::BTreeSet;
 
 /// State of a resource, or of one of its instances, on one node.
 struct KnownInstance<'a> {
@@ -111,7 +112,7 @@ fn summarize_instance(
         },
         unmonitored: history.records.iter().all(|it| it.report.interval.is_none())
             && (!cib.cluster().is_managed(node, id)
-                || schedule.is_some_and(|it| it.frozen.contains_key(id.base_name()))),
+                || schedule.and_then(|it| it.frozen.get(id.base_name())).is_some_and(|it| it.nodes.contains(node))),
         outdated: cib.status.is_restart_due(id, history)
             || schedule
                 .and_then(|it| it.outdated.get(&(node.clone(), id.clone())).copied())
@@ -193,8 +194,7 @@ pub(super) fn summarize_resource(
     let frozen = schedule.and_then(|it| it.frozen.get(name));
     let instances = known.iter().zip(&places).filter_map(|(known, it)| summarize_instance(cib, schedule, known, it));
     let instances = Vec::from_iter(instances);
-    let unmonitored = instances.iter().find(|it| it.unmonitored && frozen.is_some());
-    let monitoring = unmonitored.map(|it| format!("; monitoring is off on {}", it.node)).unwrap_or_default();
+    let frozen_note = frozen.map(|it| freeze_note(it, &instances));
     ResourceSummary {
         lacks_promoted: promoted.is_empty()
             && schedule.is_some_and(|it| it.unpromoted.contains_key(name) || it.wait_reasons.contains_key(name))
@@ -244,7 +244,7 @@ pub(super) fn summarize_resource(
                         .then(|| "not promoted until all instances of its old definition have stopped".to_owned())
                 })
                 .or(unstoppable)
-                .or_else(|| frozen.map(|why| format!("is left as it is: {why}{monitoring}")))
+                .or(frozen_note)
                 .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
                 .or_else(|| Some(format!("must wait: {}", schedule?.wait_reasons.get(name)?)))
@@ -255,6 +255,19 @@ pub(super) fn summarize_resource(
         promoted,
         service: Some(cib.durable.service_names.service_of(name)).filter(|service| service != name),
     }
+}
+
+fn freeze_note(freeze: &Freeze, instances: &[InstanceSummary]) -> String {
+    let mut note = "is left as it is".to_owned();
+    if !freeze.nodes.is_empty() && instances.iter().any(|it| !freeze.nodes.contains(&it.node)) {
+        note += &format!(" on {}", join_names(&freeze.nodes));
+    }
+    note += &format!(": {}", freeze.reason);
+    let unmonitored = BTreeSet::from_iter(instances.iter().filter(|it| it.unmonitored).map(|it| &it.node));
+    if !unmonitored.is_empty() {
+        note += &format!("; monitoring is off on {}", join_names(unmonitored));
+    }
+    note
 }
 
 /// Returns a node on which a resource may run unmanaged, although no result shows it: the node was not seen yet, or it

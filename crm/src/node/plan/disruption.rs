@@ -226,7 +226,8 @@ fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule, leaving: &BTre
     let facts = settings.facts();
     let outage = |name: &ResourceId| {
         let Instances { running, stops, starts, is_demoted } = all.get(name.as_str())?;
-        let left = (running.len() + starts).saturating_sub(stops.len());
+        // The other stops clean up after a failure.
+        let left = (running.len() + starts).saturating_sub(stops.iter().filter(|it| running.contains(it)).count());
         let proven = left.saturating_sub(unproven_instances(now, name, stops));
         let shrinks = (stops.len() > *starts || proven < left) && !is_disabled(facts, name);
         let places = schedule.placement.get(name).map(Vec::as_slice).unwrap_or_default();

@@ -6,7 +6,7 @@ use api::control::{ControlRequest, ControlResponse, Interruption, Preview, Previ
 use std::time::Duration;
 
 /// Requests a preview, and checks that it changes nothing.
-fn foresee(cluster: &mut Cluster, intent: PreviewCommand) -> Preview {
+pub(super) fn foresee(cluster: &mut Cluster, intent: PreviewCommand) -> Preview {
     let before = cluster.nodes[&node("beta")].cib().clone();
     let response = cluster.ask("beta", ControlRequest::Preview { command: intent });
     assert_eq!(*cluster.nodes[&node("beta")].cib(), before);

@@ -289,3 +289,34 @@ fn a_frozen_service_is_not_repaired_or_restarted_and_shows_the_end_of_its_monito
         clean_up(&mut cluster);
     }
 }
+
+#[test]
+fn the_stop_of_a_failed_copy_is_no_outage_in_a_preview() {
+    for is_cleaned in [false, true] {
+        let mut cluster = frozen();
+        assert!(cluster.running.remove(&(node("alpha"), "web".to_owned())));
+        cluster.running.insert((node("gamma"), "web".to_owned()));
+        cluster.pass(Duration::from_secs(30));
+        if is_cleaned {
+            clean_up(&mut cluster);
+        }
+        cluster.request("gamma", ControlRequest::Shutdown);
+        cluster.pass(Duration::from_secs(5));
+        let grant = api::control::PreviewCommand::Override(ticket_edit("here", TicketEdit::Grant));
+        let preview = super::previews::foresee(&mut cluster, grant);
+        assert_eq!(preview.outages, [], "{:#?}", preview.actions);
+        cluster.request("beta", ControlRequest::Override { edit: ticket_edit("here", TicketEdit::Grant) });
+        cluster.pass(Duration::from_secs(30));
+        assert!(cluster.place("web").is_some_and(|it| it != "gamma"));
+    }
+}
+
+#[test]
+fn a_freeze_of_the_promoted_role_names_its_node() {
+    let needs = "[[ticket]]\nticket = 'here'\nresource = 'all'\nrole = 'promoted'\nloss-policy = 'freeze'\n";
+    let mut cluster = super::unknown_roles::with_primary(super::clones::PROMOTABLE);
+    cluster.change_file("beta", &format!("{}{needs}", super::clones::PROMOTABLE));
+    cluster.pass(Duration::from_secs(30));
+    let note = cluster.summary("beta").resources.remove(0).note.unwrap();
+    assert!(note.starts_with("is left as it is on alpha: ticket here"), "{note}");
+}

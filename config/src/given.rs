@@ -125,7 +125,8 @@ impl OptionTable {
     /// Returns an error if the table has no such option, or if the value is invalid.
     pub fn parse_option(self, name: &str, text: &str) -> Result<ParsedOption, OptionError> {
         let option = self.find_option(name)?;
-        match format_value(option.kind, text).or_else(|| convert_file_value(option.kind, text)) {
+        let pacemaker_value = format_value(option.kind, text).filter(|_| !has_several_units(option.kind, text));
+        match pacemaker_value.or_else(|| convert_file_value(option.kind, text)) {
             Some(value) => Ok(ParsedOption { name: option.name, value }),
             None => Err(OptionError {
                 message: format!("invalid value for {name}: {text:?}"),
@@ -153,10 +154,18 @@ fn is_scalar(kind: ValueKind) -> bool {
     )
 }
 
+/// Returns `true` for a duration such as `1h30m`. Pacemaker's syntax ignores all that follows the first unit.
+fn has_several_units(kind: ValueKind, text: &str) -> bool {
+    let is_duration = matches!(kind, ValueKind::Duration { .. } | ValueKind::Tempo { .. });
+    let numbers = text.split(|c: char| !c.is_ascii_digit()).filter(|it| !it.is_empty());
+    // `P` begins a duration of ISO 8601.
+    is_duration && !text.starts_with('P') && numbers.count() > 1
+}
+
 /// Converts a value in the syntax of cluster files: a duration such as `1m30s`, `mandatory`, `never`, or a name.
 fn convert_file_value(kind: ValueKind, text: &str) -> Option<String> {
     match kind {
-        ValueKind::Duration { min, max } => {
+        ValueKind::Duration { min, max } | ValueKind::Tempo { min, max, .. } => {
             let length = parse_duration(text).ok().filter(|length| (min..=max).contains(length))?;
             format_value(ValueKind::Text, &format_duration(length))
         }
@@ -186,6 +195,9 @@ mod tests {
             (OptionTable::Meta, "target-role", "Stopped", "target-role = \"stopped\""),
             (OptionTable::Operation, "timeout", "90", "timeout = \"1m30s\""),
             (OptionTable::Operation, "timeout", "1m30s", "timeout = \"1m30s\""),
+            (OptionTable::Operation, "timeout", "1h30m", "timeout = \"1h30m\""),
+            (OptionTable::Operation, "interval", "2s500ms", "interval = \"2s500ms\""),
+            (OptionTable::Operation, "timeout", "PT1M30S", "timeout = \"1m30s\""),
             (OptionTable::Operation, "on-fail", "standby", "on-fail = \"standby\""),
             (OptionTable::Properties, "stonith-enabled", "false", "fencing-enabled = false"),
             (OptionTable::Clone, "clone-max", "2", "clone-max = 2"),
@@ -203,6 +215,7 @@ mod tests {
         assert_eq!(message, "there is no property \"no-quorum-polcy\"; did you mean no-quorum-policy?");
         let message = read(OptionTable::Meta, "target-role", "up");
         assert!(message.ends_with("\"started\", \"stopped\", \"promoted\" or \"unpromoted\""), "{message}");
+        assert!(read(OptionTable::Operation, "timeout", "1h30min").starts_with("invalid value"));
         assert!(read(OptionTable::Clone, "sets", "x").starts_with("there is no clone option"));
     }
 }

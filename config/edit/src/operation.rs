@@ -47,6 +47,15 @@ impl<'w> GivenOperation<'w> {
         Some(plain_text(&Item::Value(value)))
     }
 
+    /// Returns `true` if an option has this value of the file, in any notation: `90s` equals `1m30s`.
+    fn has_value(&self, name: &str, written: Option<&Item>) -> bool {
+        let normalize = |text: String| match OptionTable::Operation.parse_option(name, &text) {
+            Ok(option) => plain_text(&Item::Value(parse_value(&option.value))),
+            Err(_) => text,
+        };
+        written.map(plain_text).map(normalize) == self.option_text(name)
+    }
+
     /// Returns `true` for a monitor with only an interval, which is written as `monitor = "10s"`.
     fn has_only_interval(&self) -> bool {
         self.name == "monitor" && self.params.is_empty() && matches!(&self.options[..], [("interval", Some(_))])
@@ -124,7 +133,7 @@ fn matching_operations(table: &dyn TableLike, given: &GivenOperation<'_>) -> Vec
     let same = |at: &&usize| {
         ["interval", "role"]
             .iter()
-            .all(|option| given.option_text(option).is_none_or(|it| named(option, rows[**at]) == Some(it)))
+            .all(|option| given.option_text(option).is_none() || given.has_value(option, rows[**at].get(option)))
     };
     let exact: Vec<usize> = all.iter().filter(same).copied().collect();
     if all.len() > 1 && !exact.is_empty() { exact } else { all }
@@ -155,9 +164,7 @@ impl Editor {
         let table = self.primitive_mut(resource)?;
         let given = GivenOperation::parse(operation, &pairs)?;
         let is_so = |row: &dyn TableLike| {
-            let same = |(option, _): &(&'static str, Option<Value>)| {
-                row.get(option).map(plain_text) == given.option_text(option)
-            };
+            let same = |(option, _): &(&'static str, Option<Value>)| given.has_value(option, row.get(option));
             row.get("name").map(plain_text).as_deref() == Some(given.name.as_str()) && given.options.iter().all(same)
         };
         let places: Vec<usize> = {
@@ -166,8 +173,7 @@ impl Editor {
         };
         let short = given.name == "monitor"
             && table.get("monitor").is_some_and(|interval| {
-                given.options.is_empty()
-                    || given.has_only_interval() && given.option_text("interval") == Some(plain_text(interval))
+                given.options.is_empty() || given.has_only_interval() && given.has_value("interval", Some(interval))
             });
         if short {
             table.remove("monitor");

@@ -165,6 +165,16 @@ fn operations_have_a_list_where_they_need_one() {
 }
 
 #[test]
+fn an_interval_selects_its_operation_in_any_notation() {
+    let both = r#"operations = [{ name = "monitor", interval = "1s" }, { name = "monitor", interval = "1100ms" }]"#;
+    let file = FILE.replace("monitor = \"15s\" # not less", both);
+    for interval in ["1100ms", "1s100ms"] {
+        let rest = apply_to(&file, FileChange::DeleteOperation(words(&format!("db monitor interval={interval}"))));
+        assert!(rest.contains("interval = \"1s\"") && !rest.contains("1100ms"), "{rest}");
+    }
+}
+
+#[test]
 fn parameters_come_and_go_and_the_comment_stays() {
     assert_changes(
         FileChange::UpdateResource(words("web port=8080 host=shop")),

@@ -129,6 +129,7 @@ fn untimed_tests() -> Vec<Test> {
         ("agents: a stop that hangs", Needs::Nothing, agents::hanging_stop),
         ("agents: scripts that violate the OCF specification", Needs::Nothing, agents::unruly_scripts),
         ("agents: node attributes", Needs::Files(&[agents::STATEFUL]), agents::attributes),
+        ("agents: the ticket of a failed primary", Needs::Files(&[agents::STATEFUL]), agents::ticket_of_failed_primary),
         ("agents: wrong parameters", Needs::Files(&[agents::DESCRIBED]), agents::wrong_parameters),
         ("agents: results of Pacemaker's commands", Needs::Root(calls::FILES), calls::compare),
         ("agents: options of the installed agents", Needs::Files(agent_calls::FILES), agent_calls::supported),

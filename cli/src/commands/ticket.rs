@@ -96,8 +96,14 @@ pub(super) fn remaining_users(situation: &Situation, ticket: &str) -> Vec<String
         let may_run = rule.role == Some(Role::Promoted)
             || rule.loss_policy == LossPolicy::Demote && facts[rule.resource].is_promotable();
         let parts = facts.primitives(rule.resource).into_iter().map(|at| &facts[at]);
-        for it in parts.filter(|it| !may_run || it.role == Role::Promoted) {
-            users.extend(it.on.iter().map(|&on| format!("{} still uses the ticket on {}", it.base, facts[on].name)));
+        for it in parts {
+            // A failed probe shows no role.
+            let (nodes, verb) = if !may_run || it.role == Role::Promoted {
+                (&it.on, "still uses")
+            } else {
+                (&it.failed_on, "has failed, and may still use")
+            };
+            users.extend(nodes.iter().map(|&on| format!("{} {verb} the ticket on {}", it.base, facts[on].name)));
         }
     }
     users

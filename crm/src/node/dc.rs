@@ -15,7 +15,7 @@ use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, Tra
 use api::event::EventKind;
 use api::{Attribute, AttributeTarget, RefusedChange, format_count};
 use cib::{ChangeNews, Cib, CibChange, JobChange, RollOut, UnmanagedChange};
-use config::{Config, Job, NodeId, PlannedMove};
+use config::{Config, Job, NodeId, PlannedMove, ResourceId};
 use fencing::FencingPurpose;
 use membership::{Quorum, Term};
 use resource_agents::{Operation, OrderId};
@@ -468,11 +468,16 @@ impl DcState {
         if !schedule.refused.is_empty() {
             self.warned.push(omission_warning(&schedule.refused));
         }
-        if !schedule.frozen.is_empty() {
+        let status = &member.cib().status;
+        let has_unknown_role =
+            |name: &&ResourceId| status.nodes.histories_of(name.as_str()).any(|(.., it)| it.may_hide_promotion());
+        let doubtful = status.by_rules.without_ticket.iter().filter(has_unknown_role);
+        let without_ticket = BTreeSet::from_iter(schedule.frozen.keys().chain(doubtful));
+        if !without_ticket.is_empty() {
             self.warned.push(format!(
                 "{} may still run without a ticket (`loss-policy = \"freeze\"`): do not grant it at another site. \
                  To see the tickets: paceline ticket list",
-                api::join_names(schedule.frozen.keys())
+                api::join_names(without_ticket)
             ));
         }
         if let Some(steps) = schedule.steps.clone() {

@@ -345,12 +345,11 @@ fn not_recovered_note(cib: &Cib, name: &ResourceId, places: &[KnownInstance<'_>]
                  after fixing the cause: paceline resource cleanup {name}"
             ));
         }
-        is_blocked.then(|| {
-            format!(
-                "its {operation} failed on {node} ({outcome}); `on-fail = \"block\"` blocks it until: paceline \
-                 resource cleanup {name}"
-            )
-        })
+        // A probe follows the end of an unmanaged period, and replaces the result of a monitor.
+        let may_end = last.report.interval.is_some() && !cib.cluster().is_managed(node, name);
+        let end = if may_end { "after a repair" } else { "`on-fail = \"block\"` blocks it until" };
+        is_blocked
+            .then(|| format!("its {operation} failed on {node} ({outcome}); {end}: paceline resource cleanup {name}"))
     })
 }
 

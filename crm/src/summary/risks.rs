@@ -97,11 +97,35 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
                 .with_remedy(format!("paceline resource cleanup {}", name.base_name())),
         );
     }
+    add_promotion_risks(cib, &mut risks);
     risks.extend(cib.durable.reboots.risk(wall_ms));
     risks.extend(cib.jobs().job_risks(wall_ms, || crate::planning::unmanaged_at(cib, wall_ms)));
     risks.extend(cib.durable.roll_outs.iter().filter_map(|(clone, it)| it.risk(clone)));
     add_reminders(cib, wall_ms, &mut risks);
     risks
+}
+
+/// Adds the clones with more promoted instances than `promoted-max` allows, as after a promotion by hand.
+fn add_promotion_risks(cib: &Cib, risks: &mut Vec<Risk>) {
+    for name in cib.definitions.clones().into_keys().filter_map(|it| ResourceId::new(it).ok()) {
+        let known = cib.status.nodes.histories_of(name.as_str()).filter(|(node, _, it)| {
+            let is_known = it.activity() == Activity::Active && !it.ran_when_last_known();
+            it.is_promoted() && is_known && cib.online_incarnation(node).is_some()
+        });
+        let nodes = Vec::from_iter(known.map(|(node, ..)| node));
+        if nodes.len() > 1
+            && let most = cib.definitions.promoted_max(&name)
+            && nodes.len() > most
+        {
+            let text = format!(
+                "{name} is promoted on {}, but `promoted-max` is {most}. If the cluster does not demote it, demote it by \
+                 hand; then",
+                join_names(nodes)
+            );
+            let remedy = format!("paceline resource cleanup {name}");
+            risks.push(Risk::new(RiskKind::RunsTwice, format!("promoted {name}"), text).with_remedy(remedy));
+        }
+    }
 }
 
 /// Adds the resources whose version depends on the node, or would change with the next start.

@@ -302,22 +302,44 @@ pub fn attributes() -> Result<(), String> {
     })
 }
 
-/// A promotable clone with Pacemaker's example agent. The agent's score decides which instance is promoted. It stays
-/// promoted when the daemon of its node restarts. Once its node is confirmed off, another one is promoted. If that one
-/// is demoted by hand, an instance is promoted again.
-pub fn promotable() -> Result<(), String> {
+/// Returns the promotable clone `dbs` of the resource `db`. Each node has its role in the file `db.state`.
+fn stateful_clone() -> String {
     let state = |node: &&str| {
         format!(
             "{{ of = \"params\", rule = \"#uname eq {node}\", values = {{ state = \"@DIRECTORY@/{node}/db.state\" }} }}"
         )
     };
     let states = NODES.iter().map(state).collect::<Vec<_>>().join(", ");
-    let clone = format!(
+    format!(
         "[resources.db]\nagent = \"ocf:pacemaker:Stateful\"\nsets = [{states}]\noperations = [{{ name = \"monitor\", \
          interval = \"1s\", role = \"promoted\" }}, {{ name = \"monitor\", interval = \"2s\" }}]\n\
          [clones.dbs]\nresource = \"db\"\npromotable = true\nnotify = true\n[properties]\nfencing-action = \"off\"\n"
-    );
-    with(&clone, |sandbox| {
+    )
+}
+
+/// Another site must not get the ticket while an instance may be promoted here.
+pub fn ticket_of_failed_primary() -> Result<(), String> {
+    let ticket = "[[ticket]]\nticket = 'here'\nresource = 'dbs'\nrole = 'promoted'\n";
+    with(&(stateful_clone() + ticket), |sandbox| {
+        sandbox.paceline("alpha", &["ticket", "grant", "here", "--yes", "--wait"])?;
+        sandbox.paceline("alpha", &["resource", "meta", "dbs", "maintenance=true", "--wait"])?;
+        let mut states = NODES.into_iter().map(|node| sandbox.node_file(node, "db.state"));
+        let primary = states.find(|it| fs::read_to_string(it).is_ok_and(|role| role.trim() == "Promoted"));
+        // The monitor then exits with this code.
+        fs::write(primary.ok_or("no instance is promoted")?.with_extension("state.rc"), "1")
+            .map_err(|it| it.to_string())?;
+        sandbox.paceline("alpha", &["resource", "cleanup", "db"])?;
+        sandbox
+            .run_on("alpha", &["ticket", "standby", "here", "--wait"])?
+            .expect_output(1, &["may still use the ticket"])
+    })
+}
+
+/// A promotable clone with Pacemaker's example agent. The agent's score decides which instance is promoted. It stays
+/// promoted when the daemon of its node restarts. Once its node is confirmed off, another one is promoted. If that one
+/// is demoted by hand, an instance is promoted again.
+pub fn promotable() -> Result<(), String> {
+    with(&stateful_clone(), |sandbox| {
         let promoted = |node: &str| {
             let all = sandbox.status(node)?["resources"].clone();
             let db = all.as_array().and_then(|all| all.iter().find(|one| one["name"] == "db")).cloned();

@@ -99,7 +99,7 @@ impl<'c> Cluster<'c> {
             promoting
                 || history.is_promoted() && history.activity() != Activity::Inactive
                 || history.ran_when_last_known()
-                || history.has_unknown_role && history.activity() == Activity::Doubtful
+                || history.may_hide_promotion()
         };
         let mut holders = self.possible_holders(node, resource).filter(|(other, status)| {
             let mut instances = status.resources.instances(resource.base_name()).map(|(_, history)| history);
@@ -117,7 +117,7 @@ impl<'c> Cluster<'c> {
 
     /// Returns the nodes other than `node` on which a failed instance may be promoted.
     pub fn nodes_with_unknown_role(self, resource: &ResourceId, node: &NodeId) -> impl Iterator<Item = &'c NodeId> {
-        let is_unknown = |(_, it): (_, &History)| it.has_unknown_role && it.activity() == Activity::Doubtful;
+        let is_unknown = |(_, it): (_, &History)| it.may_hide_promotion();
         let holders = self.possible_holders(node, resource);
         holders.filter(move |(_, it)| it.resources.instances(resource.base_name()).any(is_unknown)).map(|it| it.0)
     }
@@ -469,6 +469,12 @@ impl History {
     /// Returns `true` if the resource ran, its results were deleted since, and no probe followed.
     pub fn ran_when_last_known(&self) -> bool {
         self.is_unconfirmed() || self.activity() == Activity::Unknown && self.runs_since != 0
+    }
+
+    /// Returns `true` if the instance has failed in an unknown role, and was not stopped since.
+    #[must_use]
+    pub fn may_hide_promotion(&self) -> bool {
+        self.has_unknown_role && self.activity() == Activity::Doubtful
     }
 
     /// Returns `true` if a recurring monitor reports a change after its record was deleted for a probe. It may have an

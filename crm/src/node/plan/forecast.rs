@@ -20,7 +20,7 @@ const MAX_TRANSITIONS: usize = 96;
 
 /// Returns the effects of a schedule and of all that follows from it. The arguments are those of [`preview`].
 pub(super) fn preview_to_end(now: &Situation<'_>, after: &Situation<'_>, first: &Schedule) -> Preview {
-    let Forecast { whole, at_once, mut outages, observation_ms } = forecast(after, first);
+    let Forecast { whole, at_once, mut outages, observation_ms, waiting } = forecast(after, first);
     let (mut all, mut jobs) = (preview(now, after, first), ended_jobs(now.cib, &at_once));
     if whole.graph != first.graph {
         all.awaited_jobs = ended_jobs(now.cib, &whole);
@@ -45,6 +45,8 @@ pub(super) fn preview_to_end(now: &Situation<'_>, after: &Situation<'_>, first: 
         all.actions.retain(|it| it.fences.is_some());
         all.actions.iter_mut().for_each(|it| it.after = None);
     }
+    let waiting = waiting.iter().filter(|it| !now.cib.durable.roll_outs.contains_key(*it));
+    all.unknown.extend(waiting.map(|it| format!("the roll-out of {it} must wait, and continues later")));
     all.unscored = unscored_resources(after, &whole);
     all.jobs.extend(jobs);
     for outage in outages {
@@ -69,6 +71,8 @@ fn unscored_resources(situation: &Situation<'_>, plan: &Schedule) -> BTreeSet<Re
 /// Transitions until the cluster is at rest.
 struct Forecast {
     whole: Schedule,
+    /// Clones whose roll-out has not ended by then.
+    waiting: Vec<ResourceId>,
     /// Transitions that wait for no job.
     at_once: Schedule,
     /// Losses during the turns of roll-outs.
@@ -78,7 +82,13 @@ struct Forecast {
 }
 
 fn forecast(start: &Situation<'_>, first: &Schedule) -> Forecast {
-    let mut all = Forecast { whole: first.clone(), at_once: first.clone(), outages: Vec::new(), observation_ms: None };
+    let mut all = Forecast {
+        whole: first.clone(),
+        at_once: first.clone(),
+        outages: Vec::new(),
+        observation_ms: None,
+        waiting: Vec::new(),
+    };
     let (mut cib, mut next) = (start.cib.clone(), first.clone());
     let has_jobs = cib.jobs().running().next().is_some();
     // Later plans would still see the node in the view, and fence it again.
@@ -117,6 +127,7 @@ fn forecast(start: &Situation<'_>, first: &Schedule) -> Forecast {
         let Some(later) =
             later.or_else(|| std::mem::take(&mut cib.durable.jobs).first_key_value().and_then(|_| plan(&cib)))
         else {
+            all.waiting = cib.durable.roll_outs.into_keys().collect();
             break;
         };
         let is_at_once = later.steps.is_none() && has_jobs == cib.jobs().running().next().is_some();

@@ -319,4 +319,9 @@ fn a_freeze_of_the_promoted_role_names_its_node() {
     cluster.pass(Duration::from_secs(30));
     let note = cluster.summary("beta").resources.remove(0).note.unwrap();
     assert!(note.starts_with("is left as it is on alpha: ticket here"), "{note}");
+    // After a failed probe, the role is unknown.
+    assert!(cluster.change("beta", super::cluster::node_mode("alpha", Some(config::NodeMode::Maintenance))));
+    cluster.failing.insert("check many on alpha".to_owned());
+    clean_up(&mut cluster);
+    assert!(cluster.summary("beta").risks.iter().any(|it| it.text.starts_with("many may still run without")));
 }

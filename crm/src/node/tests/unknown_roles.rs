@@ -176,3 +176,30 @@ fn an_instance_that_was_promoted_by_hand_is_found_before_its_node_leaves() {
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.promoted.len(), 1);
 }
+
+#[test]
+fn a_second_primary_that_people_have_promoted_is_a_risk() {
+    let mut cluster = with_primary(PROMOTABLE);
+    cluster.change_file("beta", &format!("{PROMOTABLE}managed = false"));
+    for hosts in [&["alpha", "gamma"][..], &["gamma"]] {
+        cluster.promoted = hosts.iter().map(|it| (node(it), "many".to_owned())).collect();
+        cluster.pass(Duration::from_secs(30));
+        let risk = cluster.summary("beta").risks.into_iter().find(|it| it.kind == api::risk::RiskKind::RunsTwice);
+        let is_shown = risk.map(|it| it.text.starts_with("many is promoted on alpha, gamma, but"));
+        assert_eq!(is_shown, (hosts.len() > 1).then_some(true));
+    }
+}
+
+#[test]
+fn the_preview_of_a_restart_says_that_it_waits_for_a_blocked_instance() {
+    let mut cluster =
+        with_primary(&PROMOTABLE.replace("role = \"unpromoted\"", "role = 'unpromoted', on-fail = 'block'"));
+    for is_blocked in [false, true] {
+        let restart = api::control::PreviewCommand::Restart(super::cluster::resource("all").into());
+        let preview = super::previews::foresee(&mut cluster, restart);
+        let waits = preview.unknown.iter().any(|it| it.starts_with("the roll-out of all must wait"));
+        assert_eq!(waits, is_blocked, "{preview:#?}");
+        cluster.failing.insert("check many on gamma".to_owned());
+        cluster.pass(Duration::from_secs(30));
+    }
+}

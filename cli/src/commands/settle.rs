@@ -53,7 +53,7 @@ pub(super) fn wait_and_check(
     let after = await_promotions(client, context, |after| expected.differences(before, after).is_empty())?;
     let mut complaints = expected.differences(before, &after);
     if let ExpectedResult::Unused(ticket) = expected {
-        complaints.extend(super::ticket::remaining_users(&running_situation(client)?, ticket));
+        complaints.extend(super::ticket::remaining_users(&running_situation(client)?, &after, ticket));
     }
     if complaints.is_empty() {
         context.output.line("the cluster is idle");

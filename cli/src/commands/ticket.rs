@@ -8,6 +8,8 @@ use super::source::running_situation;
 use crate::failure::Failure;
 use crate::render::text::{clean, wrap};
 use api::control::ControlRequest;
+use api::risk::RiskKind;
+use api::summary::{ResourceCondition, Summary};
 use api::{OverrideEdit, TicketEdit};
 use config::TicketConstraint;
 use config::written::Origin;
@@ -89,24 +91,33 @@ fn dependents(situation: &Situation, ticket: &str) -> BTreeSet<String> {
     rules.flat_map(|rule| facts.primitives(rule.resource)).map(|at| facts[at].base.to_string()).collect()
 }
 
-/// Describes the resources that still use a ticket, for example in maintenance mode or after a failed stop.
-pub(super) fn remaining_users(situation: &Situation, ticket: &str) -> Vec<String> {
-    let (facts, mut users) = (scheduler::facts::read(situation), Vec::new());
+/// Describes the resources that may still use a ticket, for example in maintenance mode or after a failed stop.
+pub(super) fn remaining_users(situation: &Situation, summary: &Summary, ticket: &str) -> BTreeSet<String> {
+    // The constraints of deleted resources are no longer known.
+    let removed = summary.risks.iter().filter(|it| it.kind == RiskKind::Removed);
+    let mut users = BTreeSet::from_iter(removed.map(|it| format!("it may need the ticket: {}", it.text)));
+    let facts = scheduler::facts::read(situation);
     for rule in scheduler::constraint::resolve(&facts).tickets.iter().filter(|rule| rule.ticket == ticket) {
         let may_run = rule.role == Some(Role::Promoted)
             || rule.loss_policy == LossPolicy::Demote && facts[rule.resource].is_promotable();
-        let parts = facts.primitives(rule.resource).into_iter().map(|at| &facts[at]);
-        for it in parts {
-            // A failed probe shows no role.
-            let (nodes, verb) = if !may_run || it.role == Role::Promoted {
-                (&it.on, "still uses")
-            } else {
-                (&it.failed_on, "has failed, and may still use")
-            };
-            users.extend(nodes.iter().map(|&on| format!("{} {verb} the ticket on {}", it.base, facts[on].name)));
+        for it in facts.primitives(rule.resource).into_iter().map(|at| &facts[at]) {
+            for node in it.on.iter().map(|&on| &facts[on].name) {
+                if !may_run || it.role == Role::Promoted {
+                    users.insert(format!("{} still uses the ticket on {node}", it.base));
+                } else if !is_known_unpromoted(summary, &it.base, node) {
+                    users.insert(format!("{} may still use the ticket on {node}: its role is not known", it.base));
+                }
+            }
         }
     }
     users
+}
+
+/// Returns `true` if the instances of a resource on a node work, and are not promoted. A failure shows no role.
+fn is_known_unpromoted(summary: &Summary, name: &str, node: &str) -> bool {
+    let all = summary.resources.iter().filter(|it| it.name.as_str() == name).flat_map(|it| &it.instances);
+    let mut here = all.filter(|it| it.node.as_str() == node);
+    here.all(|it| !it.promoted && matches!(it.state, ResourceCondition::Started | ResourceCondition::Degraded))
 }
 
 /// Explains the danger and asks the user to type the name of the ticket.

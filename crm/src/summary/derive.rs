@@ -370,7 +370,11 @@ fn failures(cib: &Cib, now: &Facts<'_>, schedule: Option<&Schedule>, now_ms: u64
     let mut failures = Vec::new();
     for (node, status) in &cib.status.nodes {
         for (resource, history) in status.resources.eventful().filter(|(_, history)| history.failure_count() > 0) {
-            let since = if history.was_left_failing { "not checked since" } else { "recovered since" };
+            let since = match (history.was_left_failing, cib.cluster().is_managed(node, resource)) {
+                (true, _) => "not checked since",
+                (false, true) => "recovered since",
+                (false, false) => "checked again since",
+            };
             let last = history.last_failure.as_ref().map_or_else(
                 || fencing_reason(cib, node, resource).unwrap_or_else(|| since.to_owned()),
                 |record| {

@@ -7,7 +7,7 @@ use api::join_names;
 use api::risk::{Risk, RiskKind};
 use api::summary::{OverrideSummary, quorum_warning};
 use cib::{Activity, Cib, History, NodeState};
-use config::{NodeId, OperationName, ResourceId, format_duration};
+use config::{NodeId, OnFail, OperationName, ResourceId, format_duration};
 use membership::Quorum;
 use std::collections::BTreeSet;
 
@@ -116,6 +116,8 @@ fn add_promotion_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         if nodes.len() > 1
             && let most = cib.definitions.promoted_max(&name)
             && nodes.len() > most
+            // The cluster demotes managed ones at once, for example after `promoted-max` was lowered.
+            && nodes.iter().any(|node| !cib.cluster().is_managed(node, &name))
         {
             let text = format!(
                 "{name} is promoted on {}, but `promoted-max` is {most}. If the cluster does not demote it, demote it by \
@@ -255,8 +257,11 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
             risks.push(Risk::new(RiskKind::Maintenance, node, text).with_remedy(way_out));
         }
         let is_stopping = |id: &ResourceId, history: &History| {
-            let failed = history.last_failure.as_ref().is_some_and(|it| it.report.name == OperationName::Stop);
-            cib.is_stopping(id) && cib.cluster().is_managed(node, id) && !failed
+            let is_stuck = history.last_failure.as_ref().is_some_and(|it| {
+                it.report.name == OperationName::Stop
+                    || cib.cluster().reported_options(id, &it.report).on_fail == Some(OnFail::Block)
+            });
+            cib.is_stopping(id) && cib.cluster().is_managed(node, id) && !is_stuck
         };
         let running = suspects.iter().filter_map(|id| Some((id, status.resources.get(id)?))).filter(|(id, history)| {
             matches!(history.activity(), Activity::Active | Activity::Doubtful)

@@ -328,10 +328,15 @@ pub fn ticket_of_failed_primary() -> Result<(), String> {
         // The monitor then exits with this code.
         fs::write(primary.ok_or("no instance is promoted")?.with_extension("state.rc"), "1")
             .map_err(|it| it.to_string())?;
-        sandbox.paceline("alpha", &["resource", "cleanup", "db"])?;
-        sandbox
-            .run_on("alpha", &["ticket", "standby", "here", "--wait"])?
-            .expect_output(1, &["may still use the ticket"])
+        sandbox.expect_steps(
+            "alpha",
+            &[
+                ("paceline resource cleanup db", 0, &[]),
+                ("paceline ticket standby here --wait", 1, &["db may still use the ticket"]),
+                ("paceline resource op defaults update on-fail=ignore", 0, &[]),
+                ("paceline ticket standby here --wait", 1, &["db may still use the ticket"]),
+            ],
+        )
     })
 }
 

@@ -203,3 +203,14 @@ fn the_preview_of_a_restart_says_that_it_waits_for_a_blocked_instance() {
         cluster.pass(Duration::from_secs(30));
     }
 }
+
+#[test]
+fn a_deleted_primary_whose_demotion_is_blocked_is_a_risk() {
+    let mut cluster =
+        with_primary(&PROMOTABLE.replace("operations = [", "operations = [{ name = 'demote', on-fail = 'block' },"));
+    cluster.failing.insert("demote many".to_owned());
+    cluster.change_file("beta", "");
+    cluster.pass(Duration::from_secs(30));
+    let risks = cluster.summary("beta").risks;
+    assert!(risks.iter().any(|it| it.text.starts_with("many may still run on alpha")), "{risks:?}");
+}

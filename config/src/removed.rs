@@ -208,10 +208,11 @@ struct Merge<'m> {
 }
 
 impl Merge<'_> {
-    /// Adds a removed resource: to its group, if that still exists, or else at the top level.
+    /// Adds a removed resource: to its group, if that still exists and adds no parameter, or else at the top level.
     fn add_resource(&mut self, mut top: Resource) {
         self.complete(&mut top, true, true);
         let group = top.with_contents().into_iter().find(|part| matches!(part.kind, ResourceKind::Group(_)));
+        let group = group.filter(|it| !self.would_inherit_new_params(it));
         if let Some((id, members)) = group.map(|group| (group.id.clone(), group.parts().into_iter().cloned()))
             && let Some(present) = self.whole.resources.iter_mut().find_map(|top| top.members_mut(&id))
         {
@@ -230,6 +231,16 @@ impl Merge<'_> {
         }
         self.rename_containers(&mut top);
         self.whole.resources.push(top);
+    }
+
+    /// Returns `true` if the new form of a group has a parameter that one of these removed members never had.
+    fn would_inherit_new_params(&self, group: &Resource) -> bool {
+        let names = |chain: Option<Vec<&Resource>>| -> BTreeSet<String> {
+            let sets = chain.into_iter().flatten().flat_map(|it| &it.params);
+            sets.flat_map(|set| &set.values).map(|it| it.name.clone()).collect()
+        };
+        let new = names(self.whole.chain(&group.id));
+        group.parts().into_iter().any(|member| !new.is_subset(&names(self.before.chain(&member.id))))
     }
 
     /// Completes a resource with the defaults of the old configuration, and disables it.

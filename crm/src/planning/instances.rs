@@ -124,7 +124,8 @@ fn read_instances(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clone: R
             let next_start_ms =
                 history.setbacks.last_wall_ms.saturating_add(config::to_millis(history.setbacks.restart_delay()));
             let resource = ResourceId::try_from((*name).to_owned()).ok();
-            let is_wanted = resource.is_some_and(|it| !cib::is_withheld(cib, &it, node));
+            let is_wanted = resource.as_ref().is_some_and(|it| !cib::is_withheld(cib, it, node));
+            let is_banned = || resource.as_ref().is_some_and(|it| cib.cluster().is_banned(it, node));
             // Elsewhere, a missing agent only rules out its node.
             let missing =
                 history.records.iter().filter(|it| it.report.is_probe() && it.report.outcome == Outcome::NotInstalled);
@@ -146,7 +147,7 @@ fn read_instances(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clone: R
                 instance.change = instance.change.max(scheduler::required_change(facts, part, at));
                 instance.is_managed &= facts[part].managed;
                 instance.is_promoted |= facts[part].role == Role::Promoted;
-            } else if has_failed && facts[at].is_usable() && !healthy.any(|&it| facts[it].unique) {
+            } else if has_failed && facts[at].is_usable() && !is_banned() && !healthy.any(|&it| facts[it].unique) {
                 state.down.insert(id.clone());
             }
             let is_counted =

@@ -124,6 +124,9 @@ impl Cib {
                          --on {node} --confirm-stopped"
                     ),
                     Some(ProbeState::FormerDue) => "try again when its probe has ended: paceline wait".to_owned(),
+                    _ if self.history(node, name).is_some_and(History::was_not_found) => {
+                        "first manage it, or end maintenance mode; a stop then excludes a copy there".to_owned()
+                    }
                     _ => format!("fence {node}, or repair its agent and run: paceline resource cleanup {name}"),
                 };
                 return Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)));

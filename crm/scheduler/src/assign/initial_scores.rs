@@ -148,6 +148,10 @@ impl Draft<'_> {
             return;
         }
         let &[node] = &here.on[..] else { return };
+        // A copy that is only suspected must not draw the resources that it needs to its node.
+        if here.history.iter().any(|(on, it)| *on == node && it.unverified) {
+            return;
+        }
         if self.facts.options.symmetric_cluster || self.scores[(resource, node)] != ABSENT {
             self.add_score(resource, node, stickiness);
             self.note_cause(|| ScoreCause::Stickiness);

@@ -6,7 +6,7 @@
 //! clone becomes a single resource. The new form is left out until the old one has stopped.
 
 use crate::cluster::Config;
-use crate::constraint::{Colocation, OrderConstraint, OrderKind, ResourceSet};
+use crate::constraint::{Colocation, Constraints, OrderConstraint, OrderKind, ResourceSet};
 use crate::id::ResourceId;
 use crate::meta::MetaAttributes;
 use crate::operation::{Operation, OperationName};
@@ -62,7 +62,7 @@ impl Config {
         let names = names.iter().map(ResourceId::as_str).collect();
         self.written.resources = self.written.resources.iter().filter_map(|top| top.reduced_to(&names)).collect();
         self.written.resources.iter_mut().flat_map(Resource::parts_mut).for_each(|it| it.id.push_str(".detached"));
-        self.written.constraints = Default::default();
+        self.written.constraints = Constraints::default();
         self
     }
 
@@ -208,18 +208,18 @@ struct Merge<'m> {
 }
 
 impl Merge<'_> {
-    /// Adds a removed resource: to its group, if that still exists and adds no parameter, or else at the top level.
+    /// Adds a removed resource: to its group, if that still exists, or else at the top level.
     fn add_resource(&mut self, mut top: Resource) {
         self.complete(&mut top, true, true);
-        let group = top.with_contents().into_iter().find(|part| matches!(part.kind, ResourceKind::Group(_)));
-        let group = group.filter(|it| !self.would_inherit_new_params(it));
-        if let Some((id, members)) = group.map(|group| (group.id.clone(), group.parts().into_iter().cloned()))
+        if let Some(group) = top.with_contents().into_iter().find(|part| matches!(part.kind, ResourceKind::Group(_)))
+            && let chain = self.before.chain(&group.id).unwrap_or_default()
+            && let Some(old) = chain.last().map(|group| group.parts())
+            && let id = self.successor(&chain).unwrap_or(&group.id).to_owned()
             && let Some(present) = self.whole.resources.iter_mut().find_map(|top| top.members_mut(&id))
         {
-            let old = self.before.chain(&id).and_then(|chain| chain.last().map(|group| group.parts()));
-            let old = old.unwrap_or_default();
-            for mut member in members {
-                for parent in self.before.chain(&id).unwrap_or_default().into_iter().rev() {
+            for mut member in group.parts().into_iter().cloned() {
+                member.inherits_no_params = true;
+                for parent in chain.iter().rev() {
                     member.params.splice(0..0, AttributeSet::weakest(&parent.params));
                 }
                 // Before the members that followed it, and after those that are new there: they do not depend on it.
@@ -233,14 +233,13 @@ impl Merge<'_> {
         self.whole.resources.push(top);
     }
 
-    /// Returns `true` if the new form of a group has a parameter that one of these removed members never had.
-    fn would_inherit_new_params(&self, group: &Resource) -> bool {
-        let names = |chain: Option<Vec<&Resource>>| -> BTreeSet<String> {
-            let sets = chain.into_iter().flatten().flat_map(|it| &it.params);
-            sets.flat_map(|set| &set.values).map(|it| it.name.clone()).collect()
-        };
-        let new = names(self.whole.chain(&group.id));
-        group.parts().into_iter().any(|member| !new.is_subset(&names(self.before.chain(&member.id))))
+    /// Returns the name of the cloned group that has got members of the group at the end of `chain`. Constraints cannot
+    /// put a resource between two members of a clone.
+    fn successor(&self, chain: &[&Resource]) -> Option<&String> {
+        chain.last()?.parts().into_iter().find_map(|member| match self.whole.chain(&member.id)?[..] {
+            [_clone, group, _member] => Some(&group.id),
+            _ => None,
+        })
     }
 
     /// Completes a resource with the defaults of the old configuration, and disables it.
@@ -290,9 +289,7 @@ impl Merge<'_> {
         let orders: Vec<_> = before.constraints.orders.iter().filter_map(|order| self.order(order)).collect();
         let colocations = before.constraints.colocations.iter().filter_map(|it| self.colocation(it));
         let colocations: Vec<_> = colocations.collect();
-        let constraints = &mut self.whole.constraints;
-        constraints.orders.extend(orders);
-        constraints.colocations.extend(colocations);
+        let mut of_groups = Constraints::default();
         for group in before.resources.iter().flat_map(Resource::with_contents) {
             let ResourceKind::Group(members) = &group.kind else { continue };
             let members: Vec<String> = members.iter().map(|member| member.id.clone()).collect();
@@ -302,10 +299,13 @@ impl Merge<'_> {
                 let sets = vec![ResourceSet { id: id.clone(), members, ..ResourceSet::default() }];
                 let order = OrderConstraint { id: id.clone(), sets: sets.clone(), ..OrderConstraint::default() };
                 let colocation = Colocation { id, score: Score::MANDATORY, sets, ..Colocation::default() };
-                self.whole.constraints.orders.push(order);
-                self.whole.constraints.colocations.push(colocation);
+                of_groups.orders.push(order);
+                of_groups.colocations.push(colocation);
             }
         }
+        crate::replace_parts(&mut of_groups, &self.whole.resources);
+        self.whole.constraints.orders.extend(orders.into_iter().chain(of_groups.orders));
+        self.whole.constraints.colocations.extend(colocations.into_iter().chain(of_groups.colocations));
     }
 
     fn order(&self, old: &OrderConstraint) -> Option<OrderConstraint> {

@@ -90,7 +90,7 @@ fn node_fields(of: &Node) -> Fields {
 }
 
 fn resource_fields(of: &Resource) -> Fields {
-    let Resource { id: _, kind, template, meta, params, utilization, operations } = of;
+    let Resource { id: _, kind, template, meta, params, inherits_no_params: _, utilization, operations } = of;
     let mut fields = Fields::default();
     let mut options = META;
     let all: Vec<Opt>;

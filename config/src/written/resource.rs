@@ -19,6 +19,9 @@ pub struct Resource {
     pub meta: Vec<AttributeSet<MetaAttributes>>,
     /// Parameters of the agent.
     pub params: Vec<AttributeSet>,
+    /// `true` if `params` are complete, so that those of its group do not apply. Set for a member that was removed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inherits_no_params: bool,
     /// Capacity that the resource requires of its node.
     pub utilization: Vec<AttributeSet>,
     /// Configured operations.

@@ -236,6 +236,7 @@ fn read_primitive(
         template: template.map(|text| text.value.to_owned()),
         meta: read_meta(id, fields, report),
         params: read_sets(id, "params", fields, report),
+        inherits_no_params: false,
         utilization: read_sets(id, "utilization", fields, report),
         operations: read_operations(id, fields, spots, report),
     }

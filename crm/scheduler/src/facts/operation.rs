@@ -162,7 +162,7 @@ pub fn parameters_of<'f>(
                 params.insert_if_absent(name, || (Cow::Borrowed(name), Cow::Borrowed(value)));
             }
         }
-        at = here.parent;
+        at = here.parent.filter(|_| here.written.is_none_or(|it| !it.inherits_no_params));
     }
     params
 }

@@ -190,7 +190,7 @@ pub(crate) fn add_one<'a>(
     let definition = resource.definition_mut();
     definition.written = Some(written);
     definition.params = sets::merged_values(&written.params, &context);
-    if let Some(parent) = place.parent {
+    if let Some(parent) = place.parent.filter(|_| !written.inherits_no_params) {
         for (name, value) in facts[parent].params.iter() {
             definition.params.insert_if_absent(name, || (name.clone(), value.clone()));
         }

@@ -283,3 +283,33 @@ fn two_nodes_start_the_dependents_of_a_removed_resource_again() {
     cluster.run();
     assert_eq!((runs(&cluster, "disk"), runs(&cluster, "db")), (false, true), "{}", cluster.last_events(20));
 }
+
+#[test]
+fn a_removed_member_stops_in_order_whatever_becomes_of_its_group() {
+    let clone = |name: &str| format!("[clones.all-{name}]\nresource = '{name}'\n");
+    let group = |name: &str, members: &str| format!("[groups.{name}]\nmembers = [{members}]\n");
+    let dummies = |names: &str| {
+        String::from_iter(names.chars().map(|it| format!("[resources.many-{it}]\nagent = 'ocf:test:Dummy'\n")))
+    };
+    let [same, other] = ["nas", "other"].map(|it| group(it, "'many-a', 'many-c'") + "params.ip = 'new'\n");
+    let (cloned, apart) = (clone("nas"), clone("many-a") + &clone("many-c"));
+    let [same_cloned, other_cloned] = [same.clone() + &cloned, other.clone() + &clone("other")];
+    let of_single = [&same, &other, &same_cloned, &other_cloned, &apart].map(|it| ("", it));
+    let of_cloned = [&same, &same_cloned, &other_cloned, &apart].map(|it| (cloned.as_str(), it));
+    for (old, new) in of_single.into_iter().chain(of_cloned) {
+        let mut cluster = Cluster::idle(THREE, &(dummies("abc") + &group("nas", "'many-a', 'many-b', 'many-c'") + old));
+        let hosts = Vec::from_iter(cluster.running.iter().map(|it| it.0.to_string()));
+        cluster.events.clear();
+        cluster.change_file("alpha", &(dummies("ac") + new));
+        cluster.pass(Duration::from_secs(300));
+        let (orders, context) = (cluster.logged("alpha", EventKind::Ordered), format!("{old}to\n{new}"));
+        assert_eq!(cluster.logged("alpha", EventKind::Alert), [""; 0], "{context}");
+        for host in hosts {
+            let [a, b, c] =
+                ['a', 'b', 'c'].map(|it| orders.iter().position(|o| *o == format!("stop many-{it} on {host}")));
+            assert!(c.is_some() && c < b && (a.is_none() || b < a), "{context}{orders:#?}");
+        }
+        assert_eq!(cluster.running.len(), if new.contains("clones") { 6 } else { 2 }, "{context}{orders:#?}");
+        assert!(!cluster.calls.iter().any(|(call, env)| call.contains("many-b") && env.contains_key("OCF_RESKEY_ip")));
+    }
+}

@@ -135,6 +135,7 @@ fn read_histories<'a>(
             over_fencing_limit: false,
             unconfirmed: false,
             unverified: false,
+            keeps_stickiness: false,
             operations: Vec::new(),
         };
         xml.for_each_child(&element, &mut |xml, child| {

@@ -236,6 +236,10 @@ pub struct History {
     /// service as running, so that it stays on its node while people repair it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub was_left_failing: bool,
+    /// `true` from a stop that a probe must follow until the next start on any node. That probe needs a new plan, in
+    /// which a single service must still stick to this node: otherwise its restart could become a move.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_stickiness: bool,
     /// [`Operation::has_weak_check`] of the last order.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_weak_check: bool,

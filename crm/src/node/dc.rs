@@ -469,8 +469,9 @@ impl DcState {
             self.warned.push(omission_warning(&schedule.refused));
         }
         let status = &member.cib().status;
-        let has_unknown_role =
-            |name: &&ResourceId| status.nodes.histories_of(name.as_str()).any(|(.., it)| it.may_hide_promotion());
+        let has_unknown_role = |name: &&ResourceId| {
+            status.nodes.histories_of(name.as_str()).any(|(.., it)| it.has_failed_in_unknown_role())
+        };
         let doubtful = status.by_rules.without_ticket.iter().filter(has_unknown_role);
         let without_ticket = BTreeSet::from_iter(schedule.frozen.keys().chain(doubtful));
         if !without_ticket.is_empty() {

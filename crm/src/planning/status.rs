@@ -230,6 +230,7 @@ fn resource_history(
         over_fencing_limit: situation.cib.fencing().is_spared(id, node),
         unconfirmed: history.ran_when_last_known(),
         unverified: history.has_weak_check && situation.cib.needs_precautionary_stop(id, node),
+        keeps_stickiness: history.keeps_stickiness,
         operations,
         ..ResourceHistory::default()
     })

@@ -99,7 +99,7 @@ impl<'c> Cluster<'c> {
             promoting
                 || history.is_promoted() && history.activity() != Activity::Inactive
                 || history.ran_when_last_known()
-                || history.may_hide_promotion()
+                || history.has_failed_in_unknown_role()
         };
         let mut holders = self.possible_holders(node, resource).filter(|(other, status)| {
             let mut instances = status.resources.instances(resource.base_name()).map(|(_, history)| history);
@@ -117,7 +117,7 @@ impl<'c> Cluster<'c> {
 
     /// Returns the nodes other than `node` on which a failed instance may be promoted.
     pub fn nodes_with_unknown_role(self, resource: &ResourceId, node: &NodeId) -> impl Iterator<Item = &'c NodeId> {
-        let is_unknown = |(_, it): (_, &History)| it.may_hide_promotion();
+        let is_unknown = |(_, it): (_, &History)| it.has_failed_in_unknown_role();
         let holders = self.possible_holders(node, resource);
         holders.filter(move |(_, it)| it.resources.instances(resource.base_name()).any(is_unknown)).map(|it| it.0)
     }
@@ -204,6 +204,11 @@ impl Cib {
         if let Some(target) = target.filter(|target| self.store_unprobed(target, resource, context)) {
             self.status.joining.insert(target.clone());
             return Err(format!("a quorum must first store that {resource} may run on {target}"));
+        }
+        if name.brings_up() {
+            for (node, id) in self.select_instances(resource, |it| it.keeps_stickiness) {
+                self.existing_history(&node, &id).keeps_stickiness = false;
+            }
         }
         let is_precaution = *name == OperationName::Stop
             && !is_manual_order(id)
@@ -311,6 +316,7 @@ impl Cib {
         let expiry = self.definitions.failure_timeout(&report.resource);
         let was_sent = self.status.nodes.was_sent_to(&report.resource, node);
         let ends_redefinition = report.name.brings_up() || !is_outdated && self.shows_old_definition(node, report);
+        let has_run = self.history(node, &report.resource).is_some_and(|it| it.runs_since != 0);
         let may_be_outdated = self.history(node, &report.resource).is_some_and(|it| {
             let was_unmanaged = || it.ran_when_last_known() && self.probe_state(&report.resource, node).is_some();
             let is_single = report.is_probe() || report.name == OperationName::Stop;
@@ -371,6 +377,9 @@ impl Cib {
         {
             // The agent may have got an old definition, and people may have started the service with the new one.
             self.probe_again(node, &report.resource);
+            if report.name == OperationName::Stop && !self.definitions.may_run_everywhere(&report.resource) {
+                self.existing_history(node, &report.resource).keeps_stickiness |= has_run;
+            }
         } else if !self.probe_rejected_definition(node, report) {
             self.existing_history(node, &report.resource).has_tentative_probe &= !report.is_probe();
             self.verify(node, report);
@@ -473,7 +482,7 @@ impl History {
 
     /// Returns `true` if the instance has failed in an unknown role, and was not stopped since.
     #[must_use]
-    pub fn may_hide_promotion(&self) -> bool {
+    pub fn has_failed_in_unknown_role(&self) -> bool {
         self.has_unknown_role && self.activity() == Activity::Doubtful
     }
 

@@ -140,14 +140,14 @@ impl Draft<'_> {
         }
     }
 
-    /// Adds the stickiness of a resource that is active on exactly one node, if this node is allowed.
+    /// Adds the stickiness of a resource that is active or restarts on exactly one node, if this node is allowed.
     fn add_stickiness(&mut self, resource: ResourceIx) {
         let here = &self.facts[resource];
         let stickiness = here.meta.stickiness.map_or(0, |score| score.value());
         if !self.managed[resource.at()] || stickiness < 1 {
             return;
         }
-        let &[node] = &here.on[..] else { return };
+        let ((&[node], _) | (&[], Some(node))) = (&here.on[..], here.restarts_on) else { return };
         // A copy that is only suspected must not draw the resources that it needs to its node.
         if here.history.iter().any(|(on, it)| *on == node && it.unverified) {
             return;

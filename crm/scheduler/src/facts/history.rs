@@ -74,6 +74,9 @@ impl DeferredResults {
         if history.unconfirmed {
             facts.resources[resource.at()].unconfirmed_on.push(node);
         }
+        if history.keeps_stickiness {
+            facts.resources[resource.at()].restarts_on = Some(node);
+        }
         // Without fencing, nothing counts as running on an offline node, unless it has left in maintenance mode.
         let is_given_up = !facts.options.fencing_enabled && !facts[node].online && !facts[node].maintenance;
         if history.operations.is_empty() || is_given_up {

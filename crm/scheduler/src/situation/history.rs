@@ -28,6 +28,9 @@ pub struct ResourceHistory {
     /// regardless of `on-fail`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unverified: bool,
+    /// Set if the stopped resource still has its stickiness on this node, because its restart is not complete.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_stickiness: bool,
     /// Last call of each operation, from the oldest to the newest (see [`sort_operations`]).
     #[serde(deserialize_with = "read_operations")]
     pub operations: Vec<OperationHistory>,

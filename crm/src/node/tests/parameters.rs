@@ -282,3 +282,24 @@ fn a_correction_is_not_rolled_back_for_a_start_that_was_running() {
     cluster.pass(Duration::from_secs(30));
     assert_eq!((cluster.running.len(), last_ip(&cluster, "start many")), (3, "2"), "{}", cluster.last_events(90));
 }
+
+#[test]
+fn a_restart_after_maintenance_mode_does_not_become_a_move() {
+    let text = |ip: u8, options: &str| {
+        let web = format!("[resources.web]\nagent = 'ocf:test:Dummy'\nparams.ip = '{ip}'\n");
+        format!("{web}stickiness = 100\n{options}\n")
+    };
+    let mut cluster = Cluster::idle(THREE, &text(1, "prefer.gamma = 50"));
+    for (ip, options, place) in [
+        (1, "maintenance = true", Some("gamma")),
+        (2, "maintenance = true", Some("gamma")),
+        (2, "", Some("gamma")),
+        (2, "target-role = 'stopped'", None),
+        (2, "", Some("beta")),
+    ] {
+        cluster.change_file("beta", &text(ip, &format!("prefer.beta = 50\n{options}")));
+        cluster.rest("beta");
+        assert_eq!(cluster.place("web").as_deref(), place, "{}", cluster.last_events(40));
+    }
+    assert_eq!(cluster.calls["start web on gamma"]["OCF_RESKEY_ip"], "2");
+}

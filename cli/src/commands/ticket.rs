@@ -116,8 +116,9 @@ pub(super) fn remaining_users(situation: &Situation, summary: &Summary, ticket: 
 /// Returns `true` if the instances of a resource on a node work, and are not promoted. A failure shows no role.
 fn is_known_unpromoted(summary: &Summary, name: &str, node: &str) -> bool {
     let all = summary.resources.iter().filter(|it| it.name.as_str() == name).flat_map(|it| &it.instances);
-    let mut here = all.filter(|it| it.node.as_str() == node);
-    here.all(|it| !it.promoted && matches!(it.state, ResourceCondition::Started | ResourceCondition::Degraded))
+    let mut here = all.filter(|it| it.node.as_str() == node).peekable();
+    here.peek().is_some()
+        && here.all(|it| !it.promoted && matches!(it.state, ResourceCondition::Started | ResourceCondition::Degraded))
 }
 
 /// Explains the danger and asks the user to type the name of the ticket.

@@ -214,3 +214,14 @@ fn a_deleted_primary_whose_demotion_is_blocked_is_a_risk() {
     let risks = cluster.summary("beta").risks;
     assert!(risks.iter().any(|it| it.text.starts_with("many may still run on alpha")), "{risks:?}");
 }
+
+#[test]
+fn one_of_two_managed_primaries_is_demoted_regardless_of_on_fail() {
+    for reaction in ["ignore", "block"] {
+        let monitor = format!("role = 'unpromoted', on-fail = '{reaction}'");
+        let mut cluster = with_primary(&PROMOTABLE.replace("role = \"unpromoted\"", &monitor));
+        cluster.promoted.insert((node("gamma"), "many".to_owned()));
+        cluster.pass(Duration::from_secs(30));
+        assert_eq!(cluster.promoted.len(), 1, "{reaction}: {}", cluster.last_events(20));
+    }
+}

@@ -38,7 +38,10 @@ const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
 const PLANNED_SEEDS: [(u64, u64); 2] = [(10, 10), (30, 500)];
 /// Seeds that once failed, without and with random cluster files.
 const FAILED_SEEDS: [u64; 3] = [921_100_064, 97_123_820_061, 612_320_205_071];
-const FAILED_FILE_SEEDS: [u64; 26] = [
+const FAILED_FILE_SEEDS: [u64; 29] = [
+    160_000_000_757,
+    152_215_435_916,
+    152_215_435_030,
     152_215_435_016,
     152_215_435_233,
     152_215_435_288,

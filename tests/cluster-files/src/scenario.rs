@@ -2,7 +2,7 @@
 
 mod edit;
 
-use crate::intent::{Agent, Intent, Role, Unit};
+use crate::intent::{Agent, Intent, Role, Service, Unit};
 use edit::{Edit, edit, edit_any_parameter};
 use fastrand::Rng;
 use std::collections::{BTreeMap, BTreeSet};
@@ -74,8 +74,10 @@ pub struct Period {
     pub banned: BTreeMap<String, String>,
     /// Units whose parameters changed in maintenance mode. They restart when it ends.
     pub deferred: BTreeSet<String>,
-    /// `true` if the step gives a resource another name.
-    pub renames: bool,
+    /// `true` if parameters and limits must stay in their places in the file, because a move into or out of a rule
+    /// changes them. The cluster recognises a renamed resource by its parameters. And an unmanaged service with a
+    /// [weak check](crate::Service::has_weak_check) would need an operator who confirms its state.
+    pub keeps_style: bool,
     /// `true` while the site holds the ticket.
     pub has_ticket: bool,
     /// Units that a failure may have stopped until the next cleanup, with all related ones.
@@ -158,7 +160,8 @@ impl Scenario {
         let before = self.period.intent.clone();
         self.period.before = before.clone();
         (self.period.migrates, self.period.isolated, self.period.fences) = (None, None, false);
-        self.period.renames = false;
+        let mut services = before.units.iter().flat_map(|unit| &unit.services);
+        self.period.keeps_style = self.pause.is_some() && services.any(Service::has_weak_check);
         let failed = std::mem::take(&mut self.period.failed);
         let (what, step, touched) = if !failed.is_empty() {
             ("cleanup after a failure".to_owned(), Step::Cleanup(None), failed.into_iter().collect())
@@ -188,11 +191,11 @@ impl Scenario {
 
     /// Changes one thing in the intent. Returns its description and the units that it may interrupt.
     fn edit_intent(&mut self) -> (String, Vec<String>) {
-        let Period { intent, disabled, banned, renames, .. } = &mut self.period;
+        let Period { intent, disabled, banned, keeps_style, .. } = &mut self.period;
         let overridden = disabled.iter().chain(banned.keys()).chain(&self.moved).cloned().collect();
         let Edit { what, touched, renamed } = edit(intent, &self.nodes, &overridden, &mut self.rng);
         if let Some((old, new)) = renamed {
-            *renames = true;
+            *keeps_style = true;
             for names in [disabled, &mut self.moved] {
                 let renamed = names.take(&old).map(|_| new.clone());
                 names.extend(renamed);

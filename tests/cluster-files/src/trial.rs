@@ -108,10 +108,9 @@ impl Trial {
         matches!(self.phase, Phase::Settling { .. })
     }
 
-    /// Writes a new cluster file with the present intent. For a new name, the parameters stay in their places: the
-    /// cluster recognises a resource by them.
+    /// Writes a new cluster file with the present intent.
     pub fn write_file(&mut self) -> &str {
-        if !self.period().renames {
+        if !self.period().keeps_style {
             self.style = self.rng.u64(..);
         }
         self.text = write(&self.scenario.period().intent, &self.site, &mut Rng::with_seed(self.style));

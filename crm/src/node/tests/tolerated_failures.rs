@@ -379,6 +379,41 @@ fn a_precautionary_stop_ends_a_surplus_instance() {
 }
 
 #[test]
+fn a_limit_is_lowered_only_when_no_check_can_hide_a_surplus_instance() {
+    let clone = service("many") + "tolerated-failures = 2\n[clones.all]\nresource = 'many'\navoid = ['beta']\n";
+    let mut cluster = Cluster::idle(THREE, &clone);
+    cluster.change_file("beta", &format!("{clone}managed = false\n"));
+    cluster.change("beta", cleanup(None));
+    cluster.rest("beta");
+    let lower = format!("{clone}clone-max = 1\n");
+    let reply = format!("{:?}", cluster.ask("beta", ControlRequest::apply(file(THREE, &lower), None)));
+    assert!(reply.contains("its state on beta is unknown") && reply.contains("first manage it"), "{reply}");
+    for text in [&clone, &lower] {
+        cluster.change_file("beta", text);
+        cluster.rest("beta");
+    }
+    assert_eq!(cluster.running.len(), 1, "{}", cluster.last_events(60));
+}
+
+#[test]
+fn a_stopped_service_that_was_changed_in_maintenance_mode_needs_a_confirmation() {
+    let web = |colour: &str| service("web") + &format!("tolerated-failures = 2\nparams.colour = '{colour}'\n");
+    let mut cluster = Cluster::idle(THREE, &web("red"));
+    let change = ControlRequest::apply(file(THREE, &web("blue")), None);
+    let maintenance = node_mode("gamma", Some(NodeMode::Maintenance));
+    let (stop, start) = (target_role("web", TargetRole::Stopped), target_role("web", TargetRole::Started));
+    for request in [stop, maintenance, change, node_mode("gamma", None), start] {
+        cluster.change("beta", request);
+        cluster.pass(Duration::from_secs(5));
+    }
+    let note = cluster.summary("beta").resources.remove(0).note.unwrap_or_default();
+    assert!(cluster.running.is_empty() && note.contains("can hide it") && note.ends_with("gamma --confirm-stopped"));
+    cluster.change("beta", confirm_stopped("web", "gamma"));
+    cluster.rest("beta");
+    assert_eq!(cluster.running.len(), 1, "{}", cluster.last_events(60));
+}
+
+#[test]
 fn a_confirmation_ends_the_block_after_a_move_by_hand() {
     let options = "tolerated-failures = 30\nmultiple-active = 'block'";
     let mut cluster = failing_on("alpha", options);

@@ -100,10 +100,11 @@ fn add_unit(intent: &mut Intent, nodes: &[String], rng: &mut Rng) -> Edit {
     Edit::new(format!("{name} is added"), [name])
 }
 
-/// Changes a parameter that requires a restart, if the service has parameters. Returns the name of its unit.
+/// Changes a parameter that requires a restart, if the service has parameters, and a probe shows its state while it is
+/// unmanaged. Returns the name of its unit.
 pub(super) fn edit_any_parameter(intent: &mut Intent, rng: &mut Rng) -> Option<String> {
     let unit = rng.choice(&mut intent.units)?;
-    let service = rng.choice(&mut unit.services).filter(|service| service.agent.has_params())?;
+    let service = rng.choice(&mut unit.services).filter(|it| it.agent.has_params() && !it.has_weak_check())?;
     service.params.insert("colour".to_owned(), draw_value(rng));
     Some(unit.name.clone())
 }

@@ -37,7 +37,7 @@ pub(crate) use instances::{CloneState, Instance, compare_definitions, min_health
 pub(crate) use later::append_graph;
 pub(crate) use secret_access::secret_access;
 pub(crate) use settings::{Settings, settings_at, unmanaged_at};
-pub(crate) use ticket::{frozen_at, possibly_frozen};
+pub(crate) use ticket::{frozen_at, possibly_frozen, unverified_ticket_risks};
 pub use validation::Validation;
 pub(crate) use validation::needs_validation;
 

@@ -96,11 +96,21 @@ pub(super) fn remaining_users(situation: &Situation, summary: &Summary, ticket: 
     // The constraints of deleted resources are no longer known.
     let removed = summary.risks.iter().filter(|it| it.kind == RiskKind::Removed);
     let mut users = BTreeSet::from_iter(removed.map(|it| format!("it may need the ticket: {}", it.text)));
+    let unverified = summary.risks.iter().filter(|it| it.kind == RiskKind::Ticket && it.subject == ticket);
+    users.extend(unverified.map(|it| it.text.clone()));
     let facts = scheduler::facts::read(situation);
+    let in_maintenance = facts.nodes.iter().find(|it| it.maintenance);
     for rule in scheduler::constraint::resolve(&facts).tickets.iter().filter(|rule| rule.ticket == ticket) {
         let may_run = rule.role == Some(Role::Promoted)
             || rule.loss_policy == LossPolicy::Demote && facts[rule.resource].is_promotable();
         for it in facts.primitives(rule.resource).into_iter().map(|at| &facts[at]) {
+            // People can start or promote it at any time, and no monitor would show this.
+            if !it.managed {
+                users.insert(format!("{} may still use the ticket while it is unmanaged", it.base));
+            } else if let Some(node) = in_maintenance {
+                users
+                    .insert(format!("{} may still use the ticket while {} is in maintenance mode", it.base, node.name));
+            }
             for node in it.on.iter().map(|&on| &facts[on].name) {
                 if !may_run || it.role == Role::Promoted {
                     users.insert(format!("{} still uses the ticket on {node}", it.base));

@@ -185,7 +185,7 @@ pub enum RiskKind {
     RunsTwice,
     /// A standby of a database does not replicate, or none can be promoted.
     Replication,
-    /// This site has lost a ticket that no operator has revoked.
+    /// This site has lost a ticket that no operator has revoked, or may use one that it does not hold.
     Ticket,
     /// A kind that was added in a later release.
     #[serde(other)]

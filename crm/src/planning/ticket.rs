@@ -2,6 +2,7 @@
 
 use super::settings_at;
 use crate::schedule::{Freeze, configured_name};
+use api::risk::{Risk, RiskKind};
 use cib::{Activity, Cib, History};
 use config::{NodeId, ResourceId, Role};
 use scheduler::facts::Facts;
@@ -23,6 +24,18 @@ pub(super) fn ticket_dependents<'c>(
     };
     let named = configuration.resources.iter().flat_map(Resource::with_contents).filter(is_named);
     named.flat_map(Resource::with_contents).collect()
+}
+
+/// Returns a risk for each ticket that this site must not use, if a service that needs it cannot be checked.
+pub(crate) fn unverified_ticket_risks(cib: &Cib) -> Vec<Risk> {
+    let written = &cib.definitions.written;
+    let rules = written.constraints.tickets.iter().filter(|_| !cib.status.unverified.is_empty());
+    let doubts = rules.filter(|it| !cib.wants_ticket(&it.ticket)).filter_map(|rule| {
+        let mut names = ticket_dependents(written, rule).into_iter().filter_map(|it| configured_name(&it.id));
+        Some((&rule.ticket, names.find_map(|it| cib.describe_unverified(&it))?))
+    });
+    let risk = |(ticket, doubt)| Risk::new(RiskKind::Ticket, ticket, format!("ticket {ticket} may be in use: {doubt}"));
+    BTreeMap::from_iter(doubts).into_iter().map(risk).collect()
 }
 
 /// Returns the resources that a missing ticket can freeze at some time.

@@ -70,6 +70,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     add_node_risks(cib, &suspects, &mut risks);
     risks.extend(cib.unverified_risks());
     risks.extend(cib.ticket_risks());
+    risks.extend(crate::planning::unverified_ticket_risks(cib));
     risks.extend(cib.fencing().unstable_risks());
     add_fencing_risks(cib, &mut risks);
     add_agent_risks(cib, &suspects, &mut risks);

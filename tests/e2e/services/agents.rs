@@ -332,9 +332,23 @@ pub fn ticket_of_failed_primary() -> Result<(), String> {
             "alpha",
             &[
                 ("paceline resource cleanup db", 0, &[]),
-                ("paceline ticket standby here --wait", 1, &["db may still use the ticket"]),
+                ("paceline ticket standby here --wait", 1, &["its role is not known"]),
                 ("paceline resource op defaults update on-fail=ignore", 0, &[]),
-                ("paceline ticket standby here --wait", 1, &["db may still use the ticket"]),
+                ("paceline ticket standby here --wait", 1, &["its role is not known"]),
+            ],
+        )?;
+        // Now no instance is known to run, but people can start one at any time.
+        for state in NODES.map(|node| sandbox.node_file(node, "db.state")) {
+            fs::remove_file(state.with_extension("state.rc")).ok();
+            fs::remove_file(state).map_err(|it| it.to_string())?;
+        }
+        sandbox.expect_steps(
+            "alpha",
+            &[
+                ("paceline resource cleanup db", 0, &[]),
+                ("paceline ticket standby here --wait", 1, &["while it is unmanaged"]),
+                ("paceline resource meta dbs maintenance=false", 0, &[]),
+                ("paceline ticket standby here --wait", 0, &[]),
             ],
         )
     })

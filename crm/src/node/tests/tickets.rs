@@ -325,3 +325,18 @@ fn a_freeze_of_the_promoted_role_names_its_node() {
     clean_up(&mut cluster);
     assert!(cluster.summary("beta").risks.iter().any(|it| it.text.starts_with("many may still run without")));
 }
+
+#[test]
+fn a_service_that_cannot_be_checked_may_use_its_ticket() {
+    let web = service("web") + "tolerated-failures = 2\n";
+    let text = |options: &str| format!("{web}{options}\n[[ticket]]\nticket = 'here'\nresource = 'web'\n");
+    let mut cluster = Cluster::idle(THREE, &text(""));
+    cluster.change_file("beta", &text("managed = false"));
+    for is_broken in [true, false] {
+        cluster.failing = is_broken.then(|| "stop web on gamma".to_owned()).into_iter().collect();
+        cluster.ask("beta", ControlRequest::apply(super::cluster::file(THREE, &text("")), None));
+        clean_up(&mut cluster);
+        let risk = cluster.summary("beta").risks.into_iter().find(|it| it.kind == RiskKind::Ticket);
+        assert_eq!(risk.map(|it| it.text.starts_with("ticket here may be in use: web")), is_broken.then_some(true));
+    }
+}

@@ -244,6 +244,11 @@ fn definition_in(file: &Definitions, name: &ResourceId) -> Option<ServiceDefinit
     Some(ServiceDefinition { agent: file.resources.get(name)?.clone(), params })
 }
 
+fn clone_of(file: &Definitions, name: &ResourceId) -> Option<ResourceId> {
+    let top = *file.enclosing_chain(name.as_str()).first()?;
+    ResourceId::new(&top.id).ok().filter(|_| matches!(top.kind, ResourceKind::Clone(_)))
+}
+
 /// Returns the roll-outs for a cluster file that is about to replace the active one.
 pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) -> RollOuts {
     let wall_ms = cib.durable.author.as_ref().map_or(0, |it| it.wall_ms);
@@ -271,7 +276,9 @@ pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) ->
             let differs = definition_in(&change.next, name).is_some_and(|it| it != old && it.agent.is_same(&old.agent));
             // No instance returns to a service that another resource takes over.
             let is_free = || change.successor(name.as_str(), &change.service(&old.agent, old.params.iter())).is_none();
-            (differs && is_free()).then(|| (name.clone(), Some(old.clone())))
+            // The definition of a single service may not allow several instances.
+            (differs && clone_of(&change.now, former_name(renames, name)).is_some() && is_free())
+                .then(|| (name.clone(), Some(old.clone())))
         });
         roll_out.old = old.collect();
         let missed = roll_out.missed.iter().map(|(name, id)| (renames.get(name).unwrap_or(name), id));
@@ -294,13 +301,13 @@ pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) ->
 /// cannot if the file removes another member, which may be replaced.
 fn new_members(cib: &Cib, change: &FileChange<'_>, renames: &Renames, members: &[ResourceId]) -> BTreeSet<ResourceId> {
     let former: BTreeSet<&ResourceId> = members.iter().map(|it| former_name(renames, it)).collect();
-    let clone_of = |name: &ResourceId| {
-        let top = *change.now.enclosing_chain(name.as_str()).first()?;
-        ResourceId::new(&top.id).ok().filter(|_| matches!(top.kind, ResourceKind::Clone(_)))
-    };
-    let before = former.iter().find_map(|it| clone_of(it)).map(|it| change.now.primitives(&it));
+    let before = former.iter().find_map(|it| clone_of(&change.now, it)).map(|it| change.now.primitives(&it));
     let is_complete = before.is_some_and(|all| all.iter().all(|it| former.contains(it) || is_joining(cib, it)));
-    members.iter().filter(|it| is_complete && clone_of(former_name(renames, it)).is_none()).cloned().collect()
+    members
+        .iter()
+        .filter(|it| is_complete && clone_of(&change.now, former_name(renames, it)).is_none())
+        .cloned()
+        .collect()
 }
 
 /// Returns `true` for a member of a cloned group that its roll-out has not brought to all instances.

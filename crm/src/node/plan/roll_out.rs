@@ -115,6 +115,7 @@ impl Step<'_> {
             Stage::Ended if now.rolled_back.is_some() => now.clone(),
             Stage::Ended => self.wait_for(now, LATE_FAILURE_MS)?,
             Stage::New if let Some(turn) = self.free_turn() => self.restart(&RollOut { turn, ..self.begin(now) }),
+            _ if let Some(next) = self.with_late_starts(now) => next,
             Stage::Restarting
                 if let Some(next) = self.with_replacement(now).or_else(|| self.with_late_successor(now)) =>
             {
@@ -162,6 +163,15 @@ impl Step<'_> {
         turn.retain(|id| self.clone.running.get(id).is_none_or(|it| it.change != ParameterChange::Restart));
         turn.extend(self.instances_with(&[OperationName::Stop]));
         (!turn.is_empty()).then_some(turn)
+    }
+
+    /// Returns the state in which more instances join a [free turn](Step::free_turn) that has stopped all old ones.
+    /// Their starts were not in its plan, for example because they waited for the stop of a removed resource.
+    fn with_late_starts(&self, now: &RollOut) -> Option<RollOut> {
+        let was_free = now.instances == 0 && !now.updated.is_empty() && now.rolled_back.is_none();
+        let late = &self.instances_with(&[OperationName::Start]) - &now.updated;
+        (was_free && !late.is_empty() && self.clone.running.keys().all(|id| now.updated.contains(id)))
+            .then(|| RollOut { turn: &now.turn | &late, ..now.with_stage(Stage::Restarting) }.with_turn_updated())
     }
 
     /// Returns `true` if no operation of the clone or its dependents is planned or in progress, and no fencing.

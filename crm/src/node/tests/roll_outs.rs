@@ -437,3 +437,25 @@ fn a_cleanup_does_not_skip_the_turn_of_a_node_in_maintenance_mode() {
     cluster.change("beta", node_mode("gamma", None));
     expect(&mut cluster, 60, "222");
 }
+
+#[test]
+fn new_instances_get_the_new_definition_although_they_wait_for_a_removed_resource() {
+    let first = service("disk") + "[[order]]\nfirst = 'disk'\nthen = 'many'\n";
+    let single = clone(1, "").replace("[clones.all]\nresource = \"many\"\n", "");
+    for old in [single, clone(1, "clone-max = 1\n")] {
+        let mut cluster = Cluster::idle(THREE, &(old + &first));
+        cluster.hanging.insert("stop disk".to_owned());
+        change(&mut cluster, &clone(2, ""));
+        cluster.pass(Duration::from_secs(2));
+        cluster.hanging.clear();
+        expect(&mut cluster, 2, "222");
+    }
+}
+
+#[test]
+fn no_instance_of_a_new_clone_returns_to_the_definition_of_the_single_service() {
+    let mut cluster = Cluster::idle(THREE, &clone(1, "").replace("[clones.all]\nresource = \"many\"\n", ""));
+    change(&mut cluster, &clone(0, ROLL_BACK));
+    cluster.pass(Duration::from_secs(60));
+    assert!(cluster.running.len() <= 1, "{}", cluster.last_events(70));
+}

@@ -223,8 +223,8 @@ impl Merge<'_> {
                     member.params.splice(0..0, AttributeSet::weakest(&parent.params));
                 }
                 // Before the members that followed it, and after those that are new there: they do not depend on it.
-                let mut later = old.iter().skip_while(|it| it.id != member.id).skip(1).map(|it| &it.id);
-                let place = later.find_map(|name| present.iter().position(|it| it.id == *name));
+                let later = old.iter().skip_while(|it| it.id != member.id).skip(1).map(|it| &it.id);
+                let place = later.filter_map(|name| present.iter().position(|it| it.id == *name)).min();
                 present.insert(place.unwrap_or(present.len()), member);
             }
             return;

@@ -5,7 +5,7 @@ use crate::{Activity, Cib, Cluster, Definitions, Durable, History, NodeState, Vi
 use api::RefusedChange;
 use api::control::Refusal;
 use config::written::Resource;
-use config::{Config, NodeId, Renames, ResourceId, TargetRole};
+use config::{AgentRef, Config, NodeId, Renames, ResourceId, TargetRole};
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -156,10 +156,29 @@ impl Cib {
         }
         let mut names = goes(&self.config);
         names.retain(|name| !renames.contains_key(name) && kept.iter().all(|old| !old.names.contains(name)));
+        names.retain(|name| !self.waits_for_predecessor(name));
         let is_detached = names.iter().all(|name| crate::is_joining(self, name));
         kept.push(RemovedResources { text: self.durable.text.clone(), names, is_detached });
         kept.retain(|old| !old.names.is_empty());
         kept
+    }
+
+    /// Returns `true` for a new resource whose first probes still wait for the stop of a removed one with the same kind
+    /// of agent. It has never started, and its probe could only find the service of that one.
+    fn waits_for_predecessor(&self, name: &ResourceId) -> bool {
+        let is_similar = |agent: &AgentRef| self.config.resources.get(name).is_some_and(|it| it.is_same(agent));
+        let has_predecessor = |old: &RemovedResources| {
+            config::parse_stored(&old.text).config.is_some_and(|file| {
+                let mut agents = old.names.iter().filter_map(|it| file.resources.get(it));
+                !file.resources.contains_key(name) && agents.any(is_similar)
+            })
+        };
+        let nodes = &self.status.nodes;
+        nodes.histories_of(name.as_str()).next().is_none()
+            && nodes
+                .keys()
+                .all(|it| self.online_incarnation(it).is_some() || nodes.is_off(it) || self.cluster().is_vote_only(it))
+            && self.durable.removed.iter().any(has_predecessor)
     }
 
     /// Updates `definitions` after a change of the cluster file or of the removed resources.

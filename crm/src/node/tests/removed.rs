@@ -14,11 +14,15 @@ const GROUP: &str = "[groups.g]\nmembers = [\"disk\", \"db\"]\n";
 
 #[test]
 fn what_needs_a_removed_resource_stops_before_it_and_starts_again() {
-    let (disk, db) = (service("disk"), service("db"));
+    let (disk, db, web) = (service("disk"), service("db"), service("web"));
     let stays = |rest: &str| format!("{db}{rest}");
     for (old, new) in [
         (format!("{disk}{db}{GROUP}"), stays("[groups.g]\nmembers = [\"db\"]\n")),
         (format!("{disk}{db}{GROUP}"), stays("")),
+        (
+            format!("{disk}{db}{web}[groups.g]\nmembers = ['disk', 'web', 'db']\n"),
+            stays(&format!("{web}[groups.g]\nmembers = ['db', 'web']\n")),
+        ),
         (format!("{disk}{db}after = \"disk\"\nwith = \"disk\"\n"), stays("")),
         (format!("{disk}{db}after = \"disk\"\n"), stays("")),
         (format!("{disk}{db}{GROUP}"), String::new()),
@@ -312,4 +316,22 @@ fn a_removed_member_stops_in_order_whatever_becomes_of_its_group() {
         assert_eq!(cluster.running.len(), if new.contains("clones") { 6 } else { 2 }, "{context}{orders:#?}");
         assert!(!cluster.calls.iter().any(|(call, env)| call.contains("many-b") && env.contains_key("OCF_RESKEY_ip")));
     }
+}
+
+#[test]
+fn an_undone_replacement_does_not_stop_the_old_service() {
+    let text = |name: &str, ip: u8| {
+        format!("[resources.{name}]\nagent = 'ocf:test:Dummy'\nparams.ip = {ip}\n{}after = '{name}'\n", service("db"))
+    };
+    let mut cluster = Cluster::idle(THREE, &text("disk", 1));
+    cluster.hanging.insert("stop db".to_owned());
+    for (name, ip) in [("other", 2), ("disk", 1)] {
+        cluster.change_file("beta", &text(name, ip));
+        cluster.pass(Duration::from_secs(2));
+    }
+    cluster.hanging.clear();
+    cluster.rest("beta");
+    // A probe would find the service of `disk` if both have the same one.
+    assert!(!cluster.calls.keys().any(|it| it.contains("other") || it == "stop disk"), "{}", cluster.last_events(40));
+    assert!(runs(&cluster, "disk") && runs(&cluster, "db"));
 }

@@ -147,11 +147,12 @@ impl Draft<'_> {
         if !self.managed[resource.at()] || stickiness < 1 {
             return;
         }
-        let ((&[node], _) | (&[], Some(node))) = (&here.on[..], here.restarts_on) else { return };
         // A copy that is only suspected must not draw the resources that it needs to its node.
-        if here.history.iter().any(|(on, it)| *on == node && it.unverified) {
-            return;
-        }
+        let node = match (&here.on[..], here.restarts_on) {
+            (&[node], _) if !here.history.iter().any(|(on, it)| *on == node && it.unverified) => node,
+            (_, Some(node)) => node,
+            (_, None) => return,
+        };
         if self.facts.options.symmetric_cluster || self.scores[(resource, node)] != ABSENT {
             self.add_score(resource, node, stickiness);
             self.note_cause(|| ScoreCause::Stickiness);

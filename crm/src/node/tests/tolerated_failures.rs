@@ -414,6 +414,18 @@ fn a_stopped_service_that_was_changed_in_maintenance_mode_needs_a_confirmation()
 }
 
 #[test]
+fn a_precautionary_stop_does_not_turn_a_restart_into_a_move() {
+    let mut cluster = failing_on("alpha", "tolerated-failures = 2");
+    cluster.failing.clear();
+    let change = ControlRequest::apply(file(THREE, &tables("tolerated-failures = 2\nparams.colour = 'red'")), None);
+    for request in [node_mode("alpha", Some(NodeMode::Maintenance)), change, node_mode("alpha", None)] {
+        cluster.change("beta", request);
+        cluster.pass(Duration::from_secs(5));
+    }
+    assert!(cluster.calls.contains_key("start web on alpha"), "{}", cluster.last_events(60));
+}
+
+#[test]
 fn a_confirmation_ends_the_block_after_a_move_by_hand() {
     let options = "tolerated-failures = 30\nmultiple-active = 'block'";
     let mut cluster = failing_on("alpha", options);

@@ -884,6 +884,8 @@ pub enum OutageKind {
     TooFew,
     /// The resource stops or is demoted at once, but returns only after a pending fencing.
     AwaitsFencing,
+    /// The resource restarts or moves when a blocked roll-out continues.
+    Later,
 }
 
 impl std::fmt::Display for Outage {
@@ -894,6 +896,7 @@ impl std::fmt::Display for Outage {
             OutageKind::Demoted | OutageKind::NoSuccessor => "loses its promoted instance",
             OutageKind::TooFew => "loses too many instances",
             OutageKind::AwaitsFencing => "stays down for an unknown time",
+            OutageKind::Later => "may be interrupted later",
         };
         let colon = if self.because.is_empty() { "" } else { ": " };
         write!(f, "{} {loss}{colon}{}", self.resource, self.because)

@@ -7,7 +7,10 @@ use super::roll_out::{Pace, is_on, plan_with_steps};
 use crate::planning::{self, CloneState, Situation, append_graph};
 use crate::schedule::{ActionKind, Graph, Schedule, TargetPlace};
 use api::control::{Outage, OutageKind, Preview};
-use cib::{Cib, CibChange, Definition, NodeState, OperationKey, OperationRecord, PendingOrder, RollOut, RollOutStage};
+use cib::{
+    Cib, CibChange, Definition, NodeState, OperationKey, OperationRecord, PendingOrder, RollOut, RollOutObstacle,
+    RollOutStage,
+};
 use config::{OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use scheduler::facts::digest::ParameterChange;
@@ -45,8 +48,10 @@ pub(super) fn preview_to_end(now: &Situation<'_>, after: &Situation<'_>, first: 
         all.actions.retain(|it| it.fences.is_some());
         all.actions.iter_mut().for_each(|it| it.after = None);
     }
-    let waiting = waiting.iter().filter(|it| !now.cib.durable.roll_outs.contains_key(*it));
-    all.unknown.extend(waiting.map(|it| format!("the roll-out of {it} must wait, and continues later")));
+    for (name, later) in waiting.into_iter().filter(|(name, _)| !now.cib.durable.roll_outs.contains_key(name)) {
+        all.unknown.push(format!("the roll-out of {name} must wait, and continues later"));
+        outages.extend(later);
+    }
     all.unscored = unscored_resources(after, &whole);
     all.jobs.extend(jobs);
     for outage in outages {
@@ -71,8 +76,8 @@ fn unscored_resources(situation: &Situation<'_>, plan: &Schedule) -> BTreeSet<Re
 /// Transitions until the cluster is at rest.
 struct Forecast {
     whole: Schedule,
-    /// Clones whose roll-out has not ended by then.
-    waiting: Vec<ResourceId>,
+    /// Clones whose roll-out has not ended by then, with the services that it may interrupt afterwards.
+    waiting: Vec<(ResourceId, Vec<Outage>)>,
     /// Transitions that wait for no job.
     at_once: Schedule,
     /// Losses during the turns of roll-outs.
@@ -127,7 +132,8 @@ fn forecast(start: &Situation<'_>, first: &Schedule) -> Forecast {
         let Some(later) =
             later.or_else(|| std::mem::take(&mut cib.durable.jobs).first_key_value().and_then(|_| plan(&cib)))
         else {
-            all.waiting = cib.durable.roll_outs.into_keys().collect();
+            let later = |(name, it): (&ResourceId, _)| (name.clone(), later_outages(&cib, name, clones.get(name), it));
+            all.waiting = cib.durable.roll_outs.iter().map(later).collect();
             break;
         };
         let is_at_once = later.steps.is_none() && has_jobs == cib.jobs().running().next().is_some();
@@ -159,6 +165,17 @@ pub(super) fn assume_scores(cib: &mut Cib, placement: &BTreeMap<ResourceId, Vec<
         }
     }
     has_changed
+}
+
+/// Returns what a blocked roll-out may still interrupt. The block can end without a command that has a preview, for
+/// example when a node returns.
+fn later_outages(cib: &Cib, name: &ResourceId, clone: Option<&CloneState>, roll_out: &RollOut) -> Vec<Outage> {
+    let related = clone.filter(|_| matches!(roll_out.obstacle, Some(RollOutObstacle::Blocked(_))));
+    let running =
+        related.into_iter().flat_map(|it| &it.related).filter(|it| !cib.status.nodes.active_nodes(it).is_empty());
+    running
+        .map(|it| Outage { resource: it.clone(), kind: OutageKind::Later, because: roll_out.describe(name) })
+        .collect()
 }
 
 /// Returns what is lost while the instances of a turn restart.

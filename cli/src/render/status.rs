@@ -8,7 +8,7 @@ use crate::render::time::Clock;
 use api::health::{describe_shortage, down_resources, is_down, left_running_on};
 use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
 use api::{format_count, join_names};
-use config::NodeId;
+use config::{NodeId, ResourceId};
 use membership::Quorum;
 
 /// Maximum width of a name, in columns.
@@ -145,7 +145,10 @@ fn format_risks(summary: &Summary, paint: Paint) -> String {
     let state = if summary.quorum.quorate { "failed or down" } else { "failed, or not running in this partition" };
     for (state, all) in [(state, down), ("may be down", left)].iter().filter(|(_, all)| !all.is_empty()) {
         let names = join_names(all.iter().map(|it| &it.name));
-        let text = format!("{state}: {names}. To see why: paceline explain {}", all[0].name);
+        let has_failed =
+            |name: &&ResourceId| summary.failures.iter().any(|it| it.resource.base_name() == name.as_str());
+        let cause = all.iter().map(|it| &it.name).find(has_failed).unwrap_or(&all[0].name);
+        let text = format!("{state}: {names}. To see why: paceline explain {cause}");
         out.push_str(&paint_lines(paint, Style::Bad, &wrap("!  ", &text)));
     }
     for resource in summary.resources.iter().filter(|it| it.is_serving() && it.planned.len() < it.wanted.instances) {
@@ -159,6 +162,9 @@ fn format_risks(summary: &Summary, paint: Paint) -> String {
     }
     for risk in &summary.risks {
         out.push_str(&paint_lines(paint, Style::Warn, &wrap("!  ", &risk.text)));
+    }
+    if !summary.quorum.quorate {
+        out.push_str(&wrap("   ", "For the missing votes, and how to get them: paceline quorum status"));
     }
     if out.is_empty() { out } else { format!("\n{out}") }
 }

@@ -9,6 +9,7 @@ use api::summary::{OverrideSummary, quorum_warning};
 use cib::{Activity, Cib, History, NodeState};
 use config::{NodeId, OnFail, OperationName, ResourceId, format_duration};
 use membership::Quorum;
+use resource_agents::Outcome;
 use std::collections::BTreeSet;
 
 /// Returns all risks of the cluster. `own` are those of this host, which the CIB may not have yet.
@@ -110,7 +111,9 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
 fn add_promotion_risks(cib: &Cib, risks: &mut Vec<Risk>) {
     for name in cib.definitions.clones().into_keys().filter_map(|it| ResourceId::new(it).ok()) {
         let known = cib.status.nodes.histories_of(name.as_str()).filter(|(node, _, it)| {
-            let is_known = it.activity() == Activity::Active && !it.ran_when_last_known();
+            let last = it.records.iter().max_by_key(|it| it.call).map(|it| it.report.outcome);
+            let runs = it.activity() == Activity::Active || last == Some(Outcome::FailedPromoted);
+            let is_known = runs && !it.ran_when_last_known();
             it.is_promoted() && is_known && cib.online_incarnation(node).is_some()
         });
         let nodes = Vec::from_iter(known.map(|(node, ..)| node));

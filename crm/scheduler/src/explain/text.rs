@@ -62,7 +62,7 @@ impl fmt::Display for NodeEvaluation {
             Some(score) => format!("score {score}"),
         };
         let mark = match (self.chosen, self.runs, &self.unusable) {
-            (true, true, _) if self.held => "  <- stops here",
+            (true, true, _) if self.held => "  <- must stop here",
             (true, false, _) if self.held => "  <- starts here once it can",
             (true, true, _) => "  <- stays here",
             (true, false, _) => "  <- will run here",

@@ -188,6 +188,10 @@ fn a_second_primary_that_people_have_promoted_is_a_risk() {
         let is_shown = risk.map(|it| it.text.starts_with("many is promoted on alpha, gamma, but"));
         assert_eq!(is_shown, (hosts.len() > 1).then_some(true));
     }
+    cluster.promoted.insert((node("alpha"), "many".to_owned()));
+    cluster.answers.insert("check many on gamma".to_owned(), resource_agents::Outcome::FailedPromoted.code());
+    cluster.pass(Duration::from_secs(30));
+    assert!(cluster.summary("beta").risks.iter().any(|it| it.text.starts_with("many is promoted on alpha, gamma")));
 }
 
 #[test]

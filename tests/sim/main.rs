@@ -103,7 +103,8 @@ const FAILED_ANSWER_SEEDS: &[u64] = &[
     957_798_502_181,
 ];
 /// Seeds that once failed with planned work.
-const FAILED_PLANNED_SEEDS: [u64; 30] = [
+const FAILED_PLANNED_SEEDS: [u64; 31] = [
+    337_559_623_227,
     349_945_315_202,
     658_336_060_319,
     900_000_035,

@@ -102,6 +102,11 @@ fn no_instance_starts_in_the_place_of_a_failed_one_whose_stop_is_blocked() {
 }
 
 #[test]
+fn no_instance_starts_before_a_failure_that_maintenance_mode_has_deferred_is_handled() {
+    assert_eq!(properties::check_audited_plan(&situation(512_584_905_684)), [""; 0]);
+}
+
+#[test]
 fn clusters_that_showed_a_fault_keep_the_rules() {
     for (seed, fault) in [
         (920_010_045, "ignored failures move an anonymous instance endlessly"),

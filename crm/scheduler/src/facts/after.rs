@@ -2,6 +2,7 @@
 //! histories and reading them again.
 
 use super::Facts;
+use super::history::outcome::classify;
 use super::history::running::NODE_IN_MAINTENANCE;
 use super::history::{apply_target_role, complete_roles};
 use super::node::Node;
@@ -172,6 +173,15 @@ impl Resource<'_> {
         self.failed_on.contains(&node) && operations.any(|it| it.is_last_failure && it.interval_ms == interval_ms)
     }
 
+    /// Returns `true` if the resource counts as stopped on a node only because it is unmanaged: a monitor has found it
+    /// not running there. Once it is managed, this is a failure that requires a stop.
+    fn has_deferred_failure(&self) -> bool {
+        let elsewhere = self.history.iter().filter(|(node, _)| !self.on.contains(node));
+        elsewhere
+            .flat_map(|(_, history)| history.operations.iter().rev().take_while(|it| it.name != OperationName::Stop))
+            .any(|it| classify(it, true) != classify(it, false))
+    }
+
     /// Ends the reactions to failures on a node. Returns `true` if they had blocked or stopped the resource.
     fn end_reactions(&mut self, node: &str) -> bool {
         let failed = |reason: &Reason| reason.failed_on().is_some_and(|on| on == node);
@@ -212,7 +222,8 @@ impl Resource<'_> {
             self.blocked = self.blocked.take().filter(|reason| **reason != Reason::SeveralActive);
         }
         let is_released = self.on.iter().all(|on| !nodes[on.at()].maintenance);
-        if is_released && self.meta.unmanaged_reason == Some(NODE_IN_MAINTENANCE) {
+        // Only a new replay finds the reaction to a deferred failure, so such a resource waits for the next transition.
+        if is_released && self.meta.unmanaged_reason == Some(NODE_IN_MAINTENANCE) && !self.has_deferred_failure() {
             self.definition_mut().meta.unmanaged_reason = None;
         }
         self.managed = self.blocked.is_none() && self.meta.unmanaged_reason.is_none();

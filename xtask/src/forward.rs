@@ -19,7 +19,7 @@ impl Forwarded {
     /// Simulates clusters, or with `--ring` only rings.
     pub fn sim(mut self) -> Result<bool> {
         let is_ring = self.arguments.extract_if(.., |word| word == "--ring").count() > 0;
-        let [package, test] = if is_ring { ["rings", "rings"] } else { ["tests", "sim"] };
+        let [package, test] = if is_ring { ["paceline-ring-tests", "rings"] } else { ["paceline-world", "sim"] };
         let mut command = cargo(&["test", "--quiet", "--package", package, "--test", test]);
         let seeds = self.arguments.iter().skip_while(|word| *word != "--seeds").nth(1);
         if seeds.and_then(|seeds| seeds.parse().ok()) >= Some(OPTIMISED_FROM) {
@@ -30,7 +30,7 @@ impl Forwarded {
 
     /// Runs a scenario with rings of real processes.
     pub fn soak(&self) -> Result<bool> {
-        self.run(&mut cargo(&["test", "--quiet", "--package", "soak", "--", "play"]))
+        self.run(&mut cargo(&["test", "--quiet", "--package", "paceline-soak", "--", "play"]))
     }
 
     /// Causes random failures in a cluster of real daemons.
@@ -41,7 +41,8 @@ impl Forwarded {
 
     /// Runs the fuzz targets, guided by code coverage.
     pub fn fuzz(&self) -> Result<bool> {
-        let mut command = cargo(&["test", "--quiet", "--package", "fuzz", "--test", "fuzz", "--", "--minutes", "10"]);
+        let mut command =
+            cargo(&["test", "--quiet", "--package", "paceline-fuzz", "--test", "fuzz", "--", "--minutes", "10"]);
         // Coverage counters work with stable Rust. A separate target directory leaves the normal build as it is. The
         // profile that each program would write at its end is not needed.
         command.env("RUSTFLAGS", "-C instrument-coverage --cfg fuzz_coverage");

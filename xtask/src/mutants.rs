@@ -80,23 +80,23 @@ struct Simulation {
 const RINGS: Simulation = Simulation {
     mutants: ring::MUTANTS,
     sources: "membership/src",
-    arguments: &["--package", "rings", "--test", "rings", "--", "--nodes", "4"],
-    packages: &["--package=membership", "--package=rings"],
+    arguments: &["--package", "paceline-ring-tests", "--test", "rings", "--", "--nodes", "4"],
+    packages: &["--package=paceline-membership", "--package=paceline-ring-tests"],
     seeds: 400,
 };
 
 const FILES: Simulation = Simulation {
     mutants: files::MUTANTS,
     sources: "",
-    arguments: &["--package", "tests", "--test", "sim", "--", "--files"],
-    packages: &["--package=crm"],
+    arguments: &["--package", "paceline-world", "--test", "sim", "--", "--files"],
+    packages: &["--package=paceline-crm"],
     seeds: 1_000,
 };
 
 const PLANNED: Simulation = Simulation {
     mutants: planned::MUTANTS,
     sources: "crm/src",
-    arguments: &["--package", "tests", "--test", "sim", "--", "--planned"],
+    arguments: &["--package", "paceline-world", "--test", "sim", "--", "--planned"],
     packages: &[],
     seeds: 400,
 };
@@ -104,7 +104,7 @@ const PLANNED: Simulation = Simulation {
 const ANSWERS: Simulation = Simulation {
     mutants: answers::MUTANTS,
     sources: "crm",
-    arguments: &["--package", "tests", "--test", "sim", "--", "--answers"],
+    arguments: &["--package", "paceline-world", "--test", "sim", "--", "--answers"],
     ..PLANNED
 };
 

@@ -24,7 +24,14 @@ use std::process::{Command, Stdio};
 use std::thread;
 
 /// Packages whose tests compute for a long time, and wait for nothing. They run in the background.
-const COMPUTING: [&str; 6] = ["config", "conformance", "crm", "membership", "rings", "tests"];
+const COMPUTING: [&str; 6] = [
+    "paceline-config",
+    "paceline-conformance",
+    "paceline-crm",
+    "paceline-membership",
+    "paceline-ring-tests",
+    "paceline-world",
+];
 
 /// Niceness of work in the background. It gets a tenth of a core that a test needs, and still advances on a busy host.
 const NICENESS: i32 = 10;
@@ -77,7 +84,7 @@ impl TestRun {
             "there is no package {package}; use one of: {}",
             known.join(", ")
         );
-        if package == "e2e" {
+        if package == "paceline-e2e" {
             build_programs()?;
         }
         let programs = program::build(&format!("--package={package}"))?;
@@ -112,7 +119,8 @@ impl TestRun {
 
         let (computing, waiting): (Vec<_>, Vec<_>) =
             programs.into_iter().partition(|program| COMPUTING.contains(&program.package.as_str()));
-        let (e2e, others): (Vec<_>, Vec<_>) = waiting.into_iter().partition(|program| program.package == "e2e");
+        let (e2e, others): (Vec<_>, Vec<_>) =
+            waiting.into_iter().partition(|program| program.package == "paceline-e2e");
         let depth = self.depth;
         thread::scope(|scope| {
             // Tests with real processes wait much of their time. Other work uses the idle cores.

@@ -76,7 +76,8 @@ pub fn cargo(arguments: &[&str]) -> Command {
 }
 
 /// Cargo's options for the packages of `paceline`, `pacelined` and `paceline-arbiter`.
-pub const PROGRAM_PACKAGES: [&str; 3] = ["--package=cli", "--package=daemon", "--package=arbiter-io"];
+pub const PROGRAM_PACKAGES: [&str; 3] =
+    ["--package=paceline-cli", "--package=paceline-daemon", "--package=paceline-arbiter-io"];
 
 /// Builds `paceline`, `pacelined` and `paceline-arbiter`.
 pub fn build_programs() -> Result<()> {
@@ -99,7 +100,7 @@ pub fn build_release() -> Result<PathBuf> {
 
 /// Returns a command that runs the program of the end-to-end tests with these arguments.
 pub fn e2e(arguments: &[&str]) -> Command {
-    cargo(&[&["test", "--quiet", "--package=e2e", "--"], arguments].concat())
+    cargo(&[&["test", "--quiet", "--package=paceline-e2e", "--"], arguments].concat())
 }
 
 /// Runs `cargo build` with these arguments.

@@ -19,7 +19,7 @@ impl Paceline {
     /// Builds the program. `mtu` is the MTU of the network.
     pub fn build(mtu: u16) -> Result<Paceline> {
         println!("building the node under test for release ...");
-        run_build(&["--release", "--package", "membership-io", "--example", "ring-bench"])?;
+        run_build(&["--release", "--package", "paceline-membership-io", "--example", "ring-bench"])?;
         let target = programs_directory()?.parent().context("the programs are not in a target directory")?.to_owned();
         Ok(Paceline { program: target.join("release/examples/ring-bench"), mtu: mtu - HEADERS })
     }

@@ -96,7 +96,7 @@ struct Programs {
 fn build_tools() -> Result<Programs> {
     println!("building paceline-simulate as it is released (the first time takes a few minutes) ...");
     build_program("paceline-random")?;
-    let released = ["build", "--quiet", "--release", "--package", "conformance", "--bin", "paceline-simulate"];
+    let released = ["build", "--quiet", "--release", "--package", "paceline-conformance", "--bin", "paceline-simulate"];
     let status = cargo(&released).status().context("cannot run cargo build")?;
     ensure!(status.success(), "paceline-simulate could not be built");
     let program = |profile: &str, name: &str| target_directory().join(profile).join(name);

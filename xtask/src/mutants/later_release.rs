@@ -63,7 +63,7 @@ pub fn run() -> Result<bool> {
     let (copy, target) = (target_directory().join("later/project"), target_directory().join("later/target"));
     update_copy(root(), &copy)?;
     CHANGES.iter().try_for_each(|change| replace_once(&copy.join(change.file), change.from, change.to))?;
-    let mut build = cargo(&["build", "--quiet", "--package=cli", "--package=daemon"]);
+    let mut build = cargo(&["build", "--quiet", "--package=paceline-cli", "--package=paceline-daemon"]);
     build.current_dir(&copy).env("CARGO_TARGET_DIR", &target);
     // These programs run only one short test.
     build.args(

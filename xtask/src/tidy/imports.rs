@@ -62,7 +62,7 @@ pub fn check(root: &Path, broken: &mut Vec<Broken>) -> Result<()> {
         .unwrap_or_default();
     let mut ours = BTreeSet::new();
     for folder in &folders {
-        ours.extend(package_name(&read_manifest(&root.join(format!("{folder}/Cargo.toml")))?));
+        ours.extend(short_name(&read_manifest(&root.join(format!("{folder}/Cargo.toml")))?));
     }
     for folder in &folders {
         let place = format!("{folder}/Cargo.toml");
@@ -92,8 +92,9 @@ pub fn check(root: &Path, broken: &mut Vec<Broken>) -> Result<()> {
     Ok(())
 }
 
-fn package_name(manifest: &toml::Table) -> Option<String> {
-    manifest.get("package")?.get("name")?.as_str().map(str::to_owned)
+/// Returns the name under which other packages import this one.
+fn short_name(manifest: &toml::Table) -> Option<String> {
+    manifest.get("package")?.get("name")?.as_str()?.strip_prefix("paceline-").map(str::to_owned)
 }
 
 fn read_manifest(path: &Path) -> Result<toml::Table> {

@@ -148,15 +148,8 @@ fn answers(file: &str, home: &Path) -> Vec<String> {
 }
 
 #[test]
-fn pcs_makes_the_same_cluster_of_each_row() {
-    if std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "usual") {
-        println!("skipped: it takes a minute; `cargo xtask test --all` runs it");
-        return;
-    }
-    if !Path::new("/usr/sbin/pcs").exists() {
-        println!("skipped: pcs is not installed (apt-get install pcs)");
-        return;
-    }
+#[ignore = "slow, and needs pcs"]
+fn nightly_pcs_makes_the_same_cluster_of_each_row() {
     let document =
         std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/pacemaker/pcs.md")).unwrap();
     let file = document.split_once("```toml\n").unwrap().1.split_once("```").unwrap().0;

@@ -88,6 +88,7 @@ fn mutate(text: &mut Vec<u8>, corpus: &[String], rng: &mut fastrand::Rng) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mutated_files_never_panic_and_end_soon() {
     let corpus = corpus();
     let mut rng = fastrand::Rng::with_seed(0x00c0_ffee);
@@ -115,6 +116,7 @@ fn filled(head: &str, part: impl Fn(usize) -> String) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_worst_files_end_soon() {
     let dummy = |n: usize| format!("[resources.r{n}]\nagent=\"ocf:a:b\"\n");
     let head = "cluster.name=\"t\"\nnodes.a.addresses=[\"h\"]\nnodes.b.addresses=[\"i\"]\n";

@@ -1,7 +1,7 @@
 //! Runs every decoder on mutated bytes. None may panic, hang or exceed its memory limit.
 //!
 //! ```text
-//! fuzz [FILTER]                             fuzz every target for one second, as each test run does
+//! fuzz --ignored [FILTER]                   fuzz every target for one second, with a fixed seed, as CI does
 //! fuzz --minutes N [--target T] [--keep]    fuzz for longer; --keep adds inputs that reach new code to the corpus
 //! fuzz --target T --input FILE              run one input again
 //! ```
@@ -28,19 +28,21 @@ mod watch;
 
 use args::Arguments;
 use std::process::ExitCode;
+use test_depth::Depth;
 
 #[global_allocator]
 static METER: meter::Meter = meter::Meter;
 
 fn main() -> ExitCode {
     if !std::env::args().any(|word| ["--target", "--minutes"].contains(&word.as_str())) {
-        return watch::fuzz_all(Arguments::default(), libtest_mimic::Arguments::from_args());
+        let fixed = Arguments { seed: Some(0), ..Arguments::default() };
+        return watch::fuzz_all(fixed, libtest_mimic::Arguments::from_args(), Depth::Ci("slow"));
     }
     let arguments: Arguments = clap::Parser::parse();
     let good = match (&arguments.target, &arguments.input, arguments.child) {
         (Some(target), Some(input), _) => hunt::run_file(target, input),
         (Some(target), None, Some(time)) => hunt::fuzz_target(target, time, &arguments),
-        _ => return watch::fuzz_all(arguments, libtest_mimic::Arguments::default()),
+        _ => return watch::fuzz_all(arguments, libtest_mimic::Arguments::default(), Depth::Always),
     };
     if good { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

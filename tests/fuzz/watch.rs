@@ -4,12 +4,12 @@
 use crate::args::Arguments;
 use crate::hunt::print_failure;
 use crate::targets::{self, Target};
-use libtest_mimic::Trial;
 use std::fs::{self, File, OpenOptions};
 use std::os::unix::fs::FileExt;
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitCode};
 use std::time::{Duration, Instant};
+use test_depth::Depth;
 
 /// Maximum number of children at the same time.
 const WORKERS: usize = 2;
@@ -58,7 +58,7 @@ fn input_path(target: &Target, parent: u32) -> PathBuf {
 }
 
 /// Fuzzes the selected targets, each as a test. `harness` has the options of `cargo test`.
-pub fn fuzz_all(arguments: Arguments, harness: libtest_mimic::Arguments) -> ExitCode {
+pub fn fuzz_all(arguments: Arguments, harness: libtest_mimic::Arguments, depth: Depth) -> ExitCode {
     let chosen: Vec<Target> = match &arguments.target {
         Some(target) => vec![target.clone()],
         None => targets::all(),
@@ -67,7 +67,7 @@ pub fn fuzz_all(arguments: Arguments, harness: libtest_mimic::Arguments) -> Exit
     let time = arguments.time.map_or(TEST_TIME, |all| all / share);
     let tests = chosen.into_iter().map(|target| {
         let arguments = arguments.clone();
-        Trial::test(target.name, move || {
+        depth.trial(target.name, move || {
             if fuzz_one(&target, time, &arguments) { Ok(()) } else { Err("an input failed; see above".into()) }
         })
     });

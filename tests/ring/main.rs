@@ -21,15 +21,17 @@ mod play;
 mod sizes;
 
 use args::Arguments;
-use libtest_mimic::Trial;
 use rings::flight;
 use std::process::ExitCode;
 use std::time::{Instant, SystemTime};
+use test_depth::Depth;
 
-/// Number of fixed seeds in a normal run, and in a run of all tests.
-const FIXED_SEEDS: [u64; 2] = [180, 1_800];
-/// Number of new seeds in the same runs.
-const NEW_SEEDS: [u64; 2] = [20, 200];
+/// Number of seeds in `cargo test`.
+const FEW_SEEDS: u64 = 20;
+/// Number of fixed seeds in CI, and at night.
+const FIXED_SEEDS: [u64; 2] = [200, 1_800];
+/// Number of new seeds at night.
+const NEW_SEEDS: u64 = 200;
 
 /// Options that select something else than the tests.
 const MODES: [&str; 6] = ["--seed", "--seeds", "--first", "--replay", "--explore", "--sizes"];
@@ -62,21 +64,18 @@ fn new_seed() -> u64 {
     since.map_or(1, |since| since.as_micros() as u64 % 1_000_000_000) * 1_000
 }
 
-/// Returns `true` if all tests must run in full (`cargo xtask test --all`).
-fn runs_all_tests() -> bool {
-    std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all")
-}
-
-/// Runs the tests: fixed and new seeds, and in a run of all tests large rings and the exhaustive search.
+/// Runs the tests: random faults, large rings, and the exhaustive search.
 fn run_tests() -> ExitCode {
-    let test = |name: &str, holds: fn() -> bool| {
-        Trial::test(name, move || if holds() { Ok(()) } else { Err("a rule was violated; see above".into()) })
+    let test = |name: &str, depth: Depth, holds: fn() -> bool| {
+        depth.trial(name, move || if holds() { Ok(()) } else { Err("a rule was violated; see above".into()) })
     };
-    let mut tests = vec![test("seeds", run_test_seeds)];
-    if runs_all_tests() {
-        tests.push(test("64 nodes on busy hosts", || sizes::check_busy_hosts(Instant::now())));
-        tests.push(test("exhaustive search in small rings", || explore::search_all(0, Instant::now())));
-    }
+    let slow = Depth::Nightly("slow");
+    let tests = vec![
+        test("a few seeds", Depth::Always, || play::run_seeds((0..FEW_SEEDS).collect(), &Arguments::default())),
+        test("seeds", Depth::Ci("slow"), run_test_seeds),
+        test("64 nodes on busy hosts", slow, || sizes::check_busy_hosts(Instant::now())),
+        test("exhaustive search in small rings", slow, || explore::search_all(0, Instant::now())),
+    ];
     // The seeds of one test already run on several threads.
     let arguments = libtest_mimic::Arguments { test_threads: Some(1), ..libtest_mimic::Arguments::from_args() };
     libtest_mimic::run(&arguments, tests).exit_code()
@@ -84,8 +83,6 @@ fn run_tests() -> ExitCode {
 
 /// Runs the fixed and the new seeds. Returns `true` if none failed.
 fn run_test_seeds() -> bool {
-    let (all, first) = (usize::from(runs_all_tests()), new_seed());
-    let (fixed, new) = (FIXED_SEEDS[all], NEW_SEEDS[all]);
-    println!("rings: {fixed} seeds from 0, and {new} from {first}");
-    play::run_seeds((0..fixed).chain(first..first + new).collect(), &Arguments::default())
+    let seeds = (0..test_depth::choose(FIXED_SEEDS)).chain(test_depth::new_seeds(NEW_SEEDS));
+    play::run_seeds(seeds.collect(), &Arguments::default())
 }

@@ -15,7 +15,7 @@ use resource_agents::Outcome;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-/// Number of clusters in a normal run, and in a run of all tests.
+/// Number of clusters in a normal run, and at night.
 const CLUSTERS: [u64; 2] = [400, 4000];
 /// Maximum number of plans until the cluster is idle. Each instance may cause a few unexpected results on each node: it
 /// runs, it does not run, or a monitor fails late.
@@ -33,15 +33,9 @@ const MAX_MEASUREMENTS: usize = 200;
 /// A third one follows if a resource has a new agent: its old history is deleted, then it is probed again.
 const MAX_EXPECTED: usize = 3;
 
-/// Returns `true` if all tests must run in full (`cargo xtask test --all`).
-#[expect(clippy::disallowed_methods, reason = "an environment variable selects the number of tests")]
-fn runs_all_tests() -> bool {
-    std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all")
-}
-
 pub(crate) fn trials() -> Vec<Trial> {
     let batches = 8;
-    let clusters = CLUSTERS[usize::from(runs_all_tests())];
+    let clusters = test_depth::choose(CLUSTERS);
     let batch = move |at: u64| {
         Trial::test(format!("random/{at}"), move || {
             let mut used = 0;

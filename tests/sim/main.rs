@@ -1,5 +1,5 @@
 //! Simulates clusters with random faults and checks rules after every step. Then the faults stop, and the cluster must
-//! recover in bounded time. Without a seed, runs the tests: fixed and new seeds, and pairs of nodes that lose contact.
+//! recover in bounded time. Without a seed, runs the tests.
 //!
 //! ```text
 //! sim [--seeds N] [--first S]   N seeds from S, or from a new one
@@ -18,24 +18,24 @@
 #![expect(clippy::print_stdout, reason = "this is a program")]
 #![expect(clippy::disallowed_methods, reason = "the simulation needs a start instant, and the duration is printed")]
 
-use libtest_mimic::Trial;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::time::{Instant, SystemTime};
+use test_depth::Depth;
 use world::{Detail, Mutation, Violation, World, WorldOptions, WorldOutcome};
 
-/// Number of fixed seeds in a normal run, and in a run of all tests.
-const FIXED_SEEDS: [u64; 2] = [40, 150];
-/// Number of new seeds in the same runs.
-const NEW_SEEDS: [u64; 2] = [10, 50];
-/// Number of seeds with two nodes that lose contact.
-const DUEL_SEEDS: [u64; 2] = [20, 200];
-/// Numbers of fixed and of new seeds with random cluster files.
-const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
-/// Numbers of fixed and of new seeds with planned work.
-const PLANNED_SEEDS: [(u64, u64); 2] = [(10, 10), (30, 500)];
+/// Numbers of fixed seeds by day and at night, and of new seeds at night.
+type SeedCounts = ([u64; 2], u64);
+const FEW_SEEDS: SeedCounts = ([4, 4], 0);
+const USUAL_SEEDS: SeedCounts = ([50, 150], 50);
+/// Seeds with two nodes that lose contact.
+const DUEL_SEEDS: SeedCounts = ([20, 200], 0);
+/// Seeds with random cluster files.
+const FILE_SEEDS: SeedCounts = ([40, 40], 1_000);
+/// Seeds with planned work.
+const PLANNED_SEEDS: SeedCounts = ([20, 30], 500);
 /// Seeds that once failed, without and with random cluster files.
 const FAILED_SEEDS: [u64; 3] = [921_100_064, 97_123_820_061, 612_320_205_071];
 const FAILED_FILE_SEEDS: [u64; 29] = [
@@ -257,43 +257,30 @@ fn describe(seed: u64, outcome: &WorldOutcome) -> String {
     )
 }
 
-/// Returns `true` if all tests must run in full (`cargo xtask test --all`).
-fn runs_all_tests() -> bool {
-    std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all")
-}
-
-/// Runs the tests: fixed and new seeds, pairs of nodes, and in a run of all tests injected bugs.
+/// Runs the tests: random faults, pairs of nodes, cluster files, planned work, and injected bugs.
 fn run_tests() -> ExitCode {
-    let (all, first) = (usize::from(runs_all_tests()), new_seed());
-    let test = |name: &str, (fixed, new): (u64, u64), options: WorldOptions| {
-        Trial::test(name, move || {
-            println!("sim: {fixed} seeds from 0, and {new} from {first}");
-            let once_failed = if options.files {
-                &FAILED_FILE_SEEDS[..]
-            } else if options.answers {
-                FAILED_ANSWER_SEEDS
-            } else if options.planned {
-                &FAILED_PLANNED_SEEDS[..]
-            } else {
-                &FAILED_SEEDS
-            };
-            let once_failed = once_failed.iter().copied().filter(|_| !options.duel);
-            let seeds = (0..fixed).chain(once_failed).chain(first..first + new).collect();
+    let test = |name: &str, depth: Depth, (fixed, new): SeedCounts, once_failed: &'static [u64], options| {
+        depth.trial(name, move || {
+            let (fixed, new) = (0..test_depth::choose(fixed), test_depth::new_seeds(new));
+            let seeds = fixed.chain(once_failed.iter().copied()).chain(new).collect();
             if run_until(seeds, options, MAX_FAILURES) { Ok(()) } else { Err("a seed failed; see above".into()) }
         })
     };
-    let usual = WorldOptions::default();
+    let (usual, slow) = (WorldOptions::default(), Depth::Ci("slow"));
+    let (duel, files) = (WorldOptions { duel: true, ..usual }, WorldOptions { files: true, ..usual });
+    let planned = WorldOptions { planned: true, ..usual };
     let mut tests = vec![
-        test("seeds", (FIXED_SEEDS[all], NEW_SEEDS[all]), usual),
-        test("the right one of two nodes survives", (DUEL_SEEDS[all], 0), WorldOptions { duel: true, ..usual }),
-        test("laws of cluster files", FILE_SEEDS[all], WorldOptions { files: true, ..usual }),
-        test("planned work", PLANNED_SEEDS[all], WorldOptions { planned: true, ..usual }),
-        test("answers", PLANNED_SEEDS[all], WorldOptions { planned: true, answers: true, ..usual }),
+        test("a few seeds", Depth::Always, FEW_SEEDS, &[], usual),
+        test("seeds", slow, USUAL_SEEDS, &FAILED_SEEDS, usual),
+        test("the right one of two nodes survives", slow, DUEL_SEEDS, &[], duel),
+        test("laws of cluster files", slow, FILE_SEEDS, &FAILED_FILE_SEEDS, files),
+        test("planned work", slow, PLANNED_SEEDS, &FAILED_PLANNED_SEEDS, planned),
+        test("answers", slow, PLANNED_SEEDS, FAILED_ANSWER_SEEDS, WorldOptions { answers: true, ..planned }),
     ];
     let of_files = Mutation::OF_FILES.into_iter().map(|bug| (bug, true));
     let bugs = Mutation::ALL.into_iter().map(|bug| (bug, false)).chain(of_files);
-    tests.extend(bugs.filter(|_| runs_all_tests()).map(|((mutation, check), files)| {
-        Trial::test(format!("{mutation:?} is detected by {check}"), move || {
+    tests.extend(bugs.map(|((mutation, check), files)| {
+        Depth::Nightly("slow").trial(format!("{mutation:?} is detected by {check}"), move || {
             println!("seeds: {}", check_mutation(mutation, check, files)?);
             Ok(())
         })

@@ -13,10 +13,11 @@ mod members;
 mod network_failures;
 mod scenarios;
 
-use libtest_mimic::{Arguments, Failed, Trial};
+use libtest_mimic::Arguments;
 use scenarios::ScenarioOptions;
 use std::process::ExitCode;
 use std::time::Duration;
+use test_depth::Depth;
 
 const USAGE: &str = "usage: cargo xtask soak loss|pause|crash|oneway|links|hop|views [--nodes N] [--token MS] \
     [--seconds S] [--loss PERCENT] [--saturated] [--rounds N] [--views N]";
@@ -41,22 +42,23 @@ fn main() -> ExitCode {
     }
 }
 
-/// Returns the reason why the scenarios cannot run on this host, if any.
-fn skip_reason() -> Option<String> {
+/// Fails if the scenarios cannot run on this host.
+fn check_host() -> Result<(), String> {
     if !nix::unistd::geteuid().is_root() {
-        return Some("needs root (network namespaces)".to_owned());
+        return Err("needs root (network namespaces)".to_owned());
     }
-    let programs = ["/usr/sbin/nft", "/usr/bin/nsenter"];
-    let absent: Vec<&str> = programs.into_iter().filter(|program| !std::path::Path::new(program).exists()).collect();
-    (!absent.is_empty()).then(|| format!("not installed: {}", absent.join(", ")))
+    match ["/usr/sbin/nft", "/usr/bin/nsenter"].iter().find(|program| !std::path::Path::new(program).exists()) {
+        Some(program) => Err(format!("not installed: {program}; run `cargo xtask setup`")),
+        None => Ok(()),
+    }
 }
 
 fn run_scenario(arguments: &[String]) -> Result<(), String> {
     let (mut setting, mut rounds, mut views) = (ScenarioOptions::new(), 5, 10_000);
     let mut words = arguments.iter();
     let name = words.next().ok_or(USAGE)?;
-    if let Some(reason) = skip_reason().filter(|_| name != "views") {
-        return Err(reason);
+    if name != "views" {
+        check_host()?;
     }
     while let Some(word) = words.next() {
         if word == "--saturated" {
@@ -118,23 +120,15 @@ fn run_tests() -> ExitCode {
             })
         }),
     ];
-    let missing = skip_reason();
-    if let Some(reason) = &missing {
-        println!("skipped: {reason}");
-    }
-    // By default, only the most frequent failures are tested, to save time.
-    let thorough = std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all");
-    let usual = ["three nodes: a fifth of all packets is lost", "crashes are noticed in time"];
-    if !thorough {
-        println!("skipped: {} scenarios (to run them: cargo xtask test --all)", all.len() - usual.len());
-    }
-    let all = all.iter().filter(|(name, _)| thorough || usual.contains(name));
-    let trials = all.map(|&(name, scenario)| {
-        let describe = move || {
-            print!("{}", scenario().map_err(Failed::from)?);
+    // CI tests only the most frequent failures, to save time.
+    let frequent = ["three nodes: a fifth of all packets is lost", "crashes are noticed in time"];
+    let trials = all.iter().map(|&(name, scenario)| {
+        let depth = if frequent.contains(&name) { Depth::Ci("needs root") } else { Depth::Nightly("needs root") };
+        depth.trial(name, move || {
+            check_host()?;
+            print!("{}", scenario()?);
             Ok(())
-        };
-        Trial::test(name, describe).with_ignored_flag(missing.is_some())
+        })
     });
     let mut arguments = Arguments::from_args();
     // Run one test at a time, since each of them keeps the host busy.

@@ -10,7 +10,6 @@ mod table;
 mod watch;
 
 use crate::forward::Forwarded;
-use crate::packages;
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
 use member::Member;
@@ -96,23 +95,14 @@ trait System {
 /// Runs a benchmark. Returns `true` if all measurements succeeded and no limit was exceeded.
 pub fn run(options: &BenchOptions) -> Result<bool> {
     match &options.what {
-        Benchmark::Address(words) => {
-            packages::install_missing(true);
-            words.bench("address")
-        }
-        Benchmark::Postgresql(words) => {
-            packages::install_missing(true);
-            words.bench("postgresql")
-        }
+        Benchmark::Address(words) => words.bench("address"),
+        Benchmark::Postgresql(words) => words.bench("postgresql"),
         Benchmark::Remote(words) => words.bench("remote"),
         Benchmark::Ring(options) => bench_ring(options),
         Benchmark::Scale(options) => scale::run(options),
         Benchmark::Scheduler(options) => Ok(scheduler::run(options)? != Some(false)),
         Benchmark::Services(words) => words.bench("speed"),
-        Benchmark::Stacks(words) => {
-            packages::install_missing(true);
-            words.bench("stacks")
-        }
+        Benchmark::Stacks(words) => words.bench("stacks"),
         Benchmark::Status(words) => words.bench("status"),
         Benchmark::Watch(options) => watch::run(options),
     }

@@ -1,5 +1,7 @@
 //! `cargo xtask demo`: shows a failover. Three daemons on loopback run a web service, a client uses it, and one node
 //! loses power. The demo succeeds only if every step of the recovery was observed.
+//!
+//! After Ctrl-C, `tests/isolate.sh` removes its processes and files.
 
 mod busy;
 mod client;
@@ -25,9 +27,6 @@ pub struct DemoOptions {
     /// Keep every core busy with other processes
     #[arg(long)]
     busy: bool,
-    /// Do not build the programs
-    #[arg(long)]
-    no_build: bool,
 }
 
 /// Returns the time in milliseconds since 1970, as in the events of the daemons.
@@ -38,11 +37,7 @@ fn wall_ms() -> u64 {
 
 /// Runs the demo. Returns `true` if every run succeeded.
 pub fn run(options: &DemoOptions) -> Result<bool> {
-    // This must happen before any thread starts, so that only the thread of the sandbox receives the signals.
-    sandbox::block_signals()?;
-    if !options.no_build {
-        build_programs()?;
-    }
+    build_programs()?;
     let _busy = options.busy.then(busy::start).transpose()?;
     let mut outages = Vec::new();
     let mut failures = 0;

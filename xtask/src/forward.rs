@@ -1,11 +1,11 @@
 //! Tasks that start a test program and pass their arguments on to it. Each returns `true` if the program succeeded.
 
-use crate::workspace::{build_programs, build_release, cargo, e2e, programs_directory, target_directory};
+use crate::workspace::{build_release, cargo, e2e, target_directory};
 use anyhow::{Context, Result};
 use clap::Args;
 use std::process::Command;
 
-/// Number of seeds from which an optimised build saves time.
+/// Number of seeds from which a fully optimised build saves time.
 const OPTIMISED_FROM: u64 = 2_000;
 
 #[derive(Args)]
@@ -22,27 +22,25 @@ impl Forwarded {
         let [package, test] = if is_ring { ["paceline-ring-tests", "rings"] } else { ["paceline-world", "sim"] };
         let mut command = cargo(&["test", "--quiet", "--package", package, "--test", test]);
         let seeds = self.arguments.iter().skip_while(|word| *word != "--seeds").nth(1);
-        if seeds.and_then(|seeds| seeds.parse().ok()) >= Some(OPTIMISED_FROM) {
-            command.args(["--profile", "sim"]);
-        }
+        let is_long = seeds.and_then(|seeds| seeds.parse().ok()) >= Some(OPTIMISED_FROM);
+        command.args(["--profile", if is_long { "sim" } else { "ci" }]);
         self.run(command.args(["--", "--seeds", "200"]))
     }
 
     /// Runs a scenario with rings of real processes.
     pub fn soak(&self) -> Result<bool> {
-        self.run(&mut cargo(&["test", "--quiet", "--package", "paceline-soak", "--", "play"]))
+        self.run(&mut cargo(&["test", "--quiet", "--profile=ci", "--package", "paceline-soak", "--", "play"]))
     }
 
     /// Causes random failures in a cluster of real daemons.
     pub fn chaos(&self) -> Result<bool> {
-        build_programs()?;
-        self.run(e2e(&["chaos", "--minutes", "10"]).env("PACELINE_PROGRAMS", programs_directory()?))
+        self.run(&mut e2e(&["chaos", "--minutes", "10"]))
     }
 
     /// Runs the fuzz targets, guided by code coverage.
     pub fn fuzz(&self) -> Result<bool> {
         let mut command =
-            cargo(&["test", "--quiet", "--package", "paceline-fuzz", "--test", "fuzz", "--", "--minutes", "10"]);
+            cargo(&["test", "--quiet", "--profile=ci", "--package=paceline-fuzz", "--", "--minutes", "10"]);
         // Coverage counters work with stable Rust. A separate target directory leaves the normal build as it is. The
         // profile that each program would write at its end is not needed.
         command.env("RUSTFLAGS", "-C instrument-coverage --cfg fuzz_coverage");

@@ -8,11 +8,11 @@ mod conformance;
 mod demo;
 mod forward;
 mod mutants;
+mod nightly;
 mod package;
-mod packages;
 mod release;
 mod service;
-mod test;
+mod setup;
 mod tidy;
 mod workspace;
 
@@ -35,8 +35,10 @@ enum XtaskCommand {
     Conformance(conformance::ConformanceOptions),
     /// Measure speed with real processes
     Bench(bench::BenchOptions),
-    /// Run all tests; the last line is "N passed, N failed, N skipped"
-    Test(test::TestOptions),
+    /// Install the Debian packages that the ignored tests need (as root)
+    Setup(setup::SetupOptions),
+    /// Run the long tests, and the random ones with new seeds (as root)
+    Nightly(nightly::NightlyOptions),
     /// Simulate clusters of whole nodes with random faults
     #[command(after_help = "[--seeds N] [--first S] | --seed S [--trace]\n\
         [--duel|--files|--planned|--releases|--remote|--rare] | --ring [--nodes N|--explore N|--sizes]")]
@@ -74,7 +76,8 @@ fn main() -> ExitCode {
         XtaskCommand::Chaos(words) => words.chaos(),
         XtaskCommand::Conformance(options) => conformance::run(&options),
         XtaskCommand::Demo(options) => demo::run(&options),
-        XtaskCommand::Test(options) => test::run(&options),
+        XtaskCommand::Setup(options) => setup::run(&options),
+        XtaskCommand::Nightly(options) => nightly::run(&options),
         XtaskCommand::Sim(words) => words.sim(),
         XtaskCommand::Soak(words) => words.soak(),
         XtaskCommand::Fuzz(words) => words.fuzz(),

@@ -133,7 +133,7 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
         let noticed = match mutant.case {
             Some(case) => run_case(&copy, simulation.packages, case)?,
             None => {
-                let command = cargo_in_copy(&copy, &[&["test", "--quiet"], simulation.arguments].concat());
+                let command = test_in_copy(&copy, simulation.arguments);
                 run_simulation(command, options.seeds.unwrap_or(simulation.seeds))?
             }
         };
@@ -179,9 +179,9 @@ fn replace_once(path: &Path, from: &str, to: &str) -> Result<()> {
     fs::write(path, text.replace(from, to)).with_context(|| format!("cannot write {}", path.display()))
 }
 
-/// Returns a `cargo` command that runs in the copy.
-fn cargo_in_copy(copy: &Path, words: &[&str]) -> Command {
-    let mut command: Command = cargo(words);
+/// Returns a `cargo test` command that runs in the copy.
+fn test_in_copy(copy: &Path, words: &[&str]) -> Command {
+    let mut command = cargo(&[&["test", "--quiet", "--profile=ci"], words].concat());
     command.current_dir(copy).env("CARGO_TARGET_DIR", target_directory().join("mutants/target"));
     // A mutant may leave values unused.
     command.env("RUSTFLAGS", "-A warnings");
@@ -191,7 +191,7 @@ fn cargo_in_copy(copy: &Path, words: &[&str]) -> Command {
 /// Runs a test case. Returns its name if it detected the mutant.
 fn run_case(copy: &Path, packages: &[&str], case: &str) -> Result<Option<(String, String)>> {
     let mut command =
-        cargo_in_copy(copy, &[&["test", "--quiet", "--lib"], packages, &["--", "--exact", case]].concat());
+        test_in_copy(copy, &[&["--lib"], packages, &["--", "--include-ignored", "--exact", case]].concat());
     let output = command.output().context("cannot run cargo test")?;
     let text = String::from_utf8_lossy(&output.stdout);
     if output.status.success() && text.contains("1 passed") {

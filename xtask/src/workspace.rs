@@ -93,14 +93,14 @@ pub fn build_program(name: &str) -> Result<()> {
 
 /// Builds `paceline`, `pacelined` and `paceline-arbiter` as they are released. Returns their directory.
 pub fn build_release() -> Result<PathBuf> {
-    println!("building for release (the first time takes about ten minutes) ...");
+    println!("building for release (the first time takes about twenty minutes on two cores) ...");
     run_build(&[PROGRAM_PACKAGES.as_slice(), &["--release", "--bins"]].concat())?;
     Ok(target_directory().join("release"))
 }
 
 /// Returns a command that runs the program of the end-to-end tests with these arguments.
 pub fn e2e(arguments: &[&str]) -> Command {
-    cargo(&[&["test", "--quiet", "--package=paceline-e2e", "--"], arguments].concat())
+    cargo(&[&["test", "--quiet", "--profile=ci", "--package=paceline-e2e", "--"], arguments].concat())
 }
 
 /// Runs `cargo build` with these arguments.

@@ -305,6 +305,7 @@ fn two_nodes_are_reported() {
 /// Every option of the option table must appear in `diff`: otherwise `plan` would report no changes. A new option of
 /// any table must be valid in a file that this test can generate.
 #[test]
+#[ignore = "slow"]
 fn no_option_is_forgotten() {
     // Removes the example's table, which would be a duplicate.
     let without = |header: &str| {

@@ -25,11 +25,10 @@ const DISASTERS: &str = "Service Force Change Revoke Reboot";
 
 /// Runs searches. Each has kinds of faults, and numbers of views and faults for the small and the large bound.
 ///
-/// `PACELINE_TESTS=all` selects the large bound, and `PACELINE_MODEL="3 2 Service Reboot"` any other one.
+/// The nightly run uses the large bound. `PACELINE_MODEL="3 2 Service Reboot"` selects any other one.
 #[expect(clippy::disallowed_methods, reason = "the environment chooses the bound")]
 fn check(variant: Variant, searches: &[(&str, [&str; 2])]) {
-    let size = usize::from(std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all"));
-    let bounds = searches.iter().map(|(faults, numbers)| format!("{} {faults}", numbers[size]));
+    let bounds = searches.iter().map(|(faults, numbers)| format!("{} {faults}", test_depth::choose(*numbers)));
     for bound in std::env::var("PACELINE_MODEL").map_or_else(|_| bounds.collect(), |bound| vec![bound]) {
         if let Err(violation) = search::search(variant, &bound) {
             panic!("{variant:?}: {violation}");
@@ -38,6 +37,7 @@ fn check(variant: Variant, searches: &[(&str, [&str; 2])]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn three_nodes() {
     let tickets = ("Ticket FullStop", ["2 2", "3 2"]);
     check(
@@ -47,21 +47,25 @@ fn three_nodes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn vote_only_node() {
     check(Variant::VoteOnly, &[(ACCIDENTS, ["2 1", "3 1"]), (CHANGES, ["1 2", "2 2"]), (DISASTERS, ["2 1", "3 1"])]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn arbiter() {
     check(Variant::Arbiter, &[(ACCIDENTS, ["2 1", "3 2"]), (CHANGES, ["2 2", "3 2"]), (DISASTERS, ["3 1", "3 2"])]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_nodes() {
     check(Variant::TwoNode, &[(ACCIDENTS, ["3 1", "3 2"]), (CHANGES, ["2 2", "3 2"]), (DISASTERS, ["2 2", "4 2"])]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn last_man_standing() {
     check(
         Variant::LastManStanding,
@@ -75,6 +79,7 @@ fn remote_node() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn remote_of_two() {
     check(Variant::TwoNodeRemote, &[(ACCIDENTS, ["2 1", "3 1"]), (DISASTERS, ["2 1", "2 2"])]);
 }

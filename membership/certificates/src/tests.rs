@@ -200,8 +200,9 @@ impl World {
 
 #[test]
 #[allow(clippy::print_stdout, reason = "a failure shows its seed")]
+#[ignore = "slow"]
 fn no_host_is_locked_out_and_all_certificates_are_renewed() {
-    for seed in std::iter::repeat_with(|| fastrand::u64(..)).take(60) {
+    for seed in (0..60).chain(test_depth::new_seeds(600)) {
         println!("seed {seed}");
         let (mut world, mut replacements) = (World::new(seed), 1..MAX_AUTHORITIES);
         for _ in 0..40 {

@@ -152,18 +152,15 @@ fn parent(pid: i32) -> Option<i32> {
 
 /// The engines are tested one after the other, because their containers have the same name.
 #[tokio::test]
+#[ignore = "needs root, podman and docker"]
 async fn containers_are_judged_by_their_processes() {
     for engine in [Engine::Podman, Engine::Docker] {
-        match World::new(engine) {
-            Ok(world) => {
-                is_started_watched_and_stopped(&world).await;
-                whatever_was_left_behind_is_replaced(&world).await;
-                what_cannot_run_says_why(&world).await;
-                a_start_that_is_cut_short_leaves_nothing(&world).await;
-                an_engine_that_hangs_does_not_prevent_a_stop(&world).await;
-            }
-            Err(why) => println!("skipped with {}: {why}", engine.as_str()),
-        }
+        let world = World::new(engine).unwrap();
+        is_started_watched_and_stopped(&world).await;
+        whatever_was_left_behind_is_replaced(&world).await;
+        what_cannot_run_says_why(&world).await;
+        a_start_that_is_cut_short_leaves_nothing(&world).await;
+        an_engine_that_hangs_does_not_prevent_a_stop(&world).await;
     }
 }
 

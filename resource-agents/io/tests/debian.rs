@@ -1,4 +1,4 @@
-//! Tests of agents from Debian packages with the real runner. If a package is not installed, its test is skipped.
+//! Tests of agents from Debian packages with the real runner.
 
 use crate::scratch::Scratch;
 use config::{AgentRef, Device, DeviceId, NodeId, OperationName, ResourceId};
@@ -14,14 +14,6 @@ use tokio::sync::Semaphore;
 
 const OCF_ROOT: &str = "/usr/lib/ocf";
 const FENCE_AGENTS: &str = "/usr/sbin";
-
-fn installed(path: &str, package: &str) -> bool {
-    let there = Path::new(path).exists();
-    if !there {
-        println!("skipped: {path} is missing (apt install {package})");
-    }
-    there
-}
 
 fn dummy(name: OperationName, params: &[(&str, &str)]) -> Operation {
     Operation {
@@ -48,11 +40,9 @@ async fn outcome(operation: &Operation, options: &RunnerOptions) -> (Outcome, Op
 }
 
 #[tokio::test]
+#[ignore = "needs the package resource-agents"]
 async fn a_resource_is_started_monitored_and_stopped() {
     use OperationName::{Monitor, Start, Stop};
-    if !installed("/usr/lib/ocf/resource.d/heartbeat/Dummy", "resource-agents") {
-        return;
-    }
     let scratch = Scratch::new();
     let env = [("HA_RSCTMP".to_owned(), scratch.0.display().to_string())].into();
     let options = RunnerOptions { env, ..RunnerOptions::default() };
@@ -88,10 +78,8 @@ async fn an_agent_that_is_not_installed_says_so() {
 }
 
 #[tokio::test]
+#[ignore = "needs the package resource-agents"]
 async fn every_agent_of_the_package_describes_itself() {
-    if !installed(OCF_ROOT, "resource-agents") {
-        return;
-    }
     let mut agents = scan::ocf_agents(Path::new(OCF_ROOT)).unwrap();
     // Other packages have agents that describe no monitor, such as booth.
     agents.retain(|agent| matches!(agent, AgentRef::Ocf { provider, .. } if provider == "heartbeat"));
@@ -124,10 +112,8 @@ async fn every_agent_of_the_package_describes_itself() {
 }
 
 #[tokio::test]
+#[ignore = "needs the package resource-agents"]
 async fn parameters_are_held_against_the_description() {
-    if !installed("/usr/lib/ocf/resource.d/heartbeat/IPaddr2", "resource-agents") {
-        return;
-    }
     let invocation = ocf::meta_data_invocation(Path::new(OCF_ROOT), "heartbeat", "IPaddr2");
     let described = scan::read_metadata(invocation, &RunnerOptions::default()).await.unwrap();
     let params = |list: &[(&str, &str)]| list.iter().map(|(n, v)| ((*n).to_owned(), (*v).to_owned())).collect();
@@ -148,10 +134,8 @@ fn fence_dummy(status_file: &Path, kind: &str) -> Device {
 }
 
 #[tokio::test]
+#[ignore = "needs the package fence-agents"]
 async fn a_fence_agent_switches_off_and_on() {
-    if !installed("/usr/sbin/fence_dummy", "fence-agents") {
-        return;
-    }
     let scratch = Scratch::new();
     let status = scratch.0.join("status");
     fs::write(&status, "on").unwrap();
@@ -172,10 +156,8 @@ async fn a_fence_agent_switches_off_and_on() {
 }
 
 #[tokio::test]
+#[ignore = "needs the package fence-agents"]
 async fn fence_agents_describe_themselves() {
-    if !installed("/usr/sbin/fence_dummy", "fence-agents") {
-        return;
-    }
     let directories = [PathBuf::from(FENCE_AGENTS)];
     let agents = scan::fence_agents(&directories).unwrap();
     assert!(agents.iter().any(|name| name == "fence_dummy"), "{agents:?}");
@@ -188,10 +170,8 @@ async fn fence_agents_describe_themselves() {
 
 /// Every installed agent must print its metadata and report missing parameters.
 #[tokio::test]
+#[ignore = "needs the package fence-agents"]
 async fn every_installed_fence_agent_describes_itself_and_looks_at_its_parameters() {
-    if !installed("/usr/sbin/fence_dummy", "fence-agents") {
-        return;
-    }
     let directories = [PathBuf::from(FENCE_AGENTS)];
     let agents = scan::fence_agents(&directories).unwrap();
     let slots = Arc::new(Semaphore::new(4));

@@ -98,11 +98,9 @@ fn service(name: OperationName, check: &str, pid: &Path) -> Operation {
 
 /// Pacemaker's example of a promotable agent. A fake `crm_attribute` records its arguments.
 #[tokio::test]
+#[ignore = "needs the package pacemaker-resource-agents"]
 async fn an_instance_is_promoted_monitored_demoted_and_notified() {
     use OperationName::{Demote, Monitor, Notify, Promote, Reload, Start, Stop};
-    if !Path::new("/usr/lib/ocf/resource.d/pacemaker/Stateful").exists() {
-        return println!("skipped: ocf:pacemaker:Stateful is missing (apt install pacemaker-resource-agents)");
-    }
     let scratch = Scratch::new();
     let path = |name: &str| scratch.0.join(name).display().to_string();
     let tool = format!("#!/bin/sh\necho \"$OCF_RESOURCE_INSTANCE: $*\" >>{}\n", path("scores"));
@@ -303,11 +301,8 @@ async fn attempt(
 }
 
 #[tokio::test]
+#[ignore = "needs the package fence-agents"]
 async fn a_node_is_fenced_by_the_second_level_after_the_first_failed() {
-    if !Path::new("/usr/sbin/fence_dummy").exists() {
-        println!("skipped: /usr/sbin/fence_dummy is missing (apt install fence-agents)");
-        return;
-    }
     let scratch = Scratch::new();
     let power = scratch.0.join("power");
     fs::write(&power, "on").unwrap();

@@ -1,7 +1,7 @@
 //! Tests with real processes, agents, addresses and containers.
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-#![allow(clippy::print_stdout, reason = "skipped tests are reported")]
+#![allow(clippy::print_stdout, reason = "tests print what they have measured")]
 
 mod containers;
 mod debian;

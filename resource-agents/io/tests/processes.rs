@@ -395,10 +395,8 @@ async fn an_invocation_that_nobody_waits_for_any_more_does_nothing_behind_their_
 }
 
 #[tokio::test]
+#[ignore = "needs root, and a kernel that reports pressure"]
 async fn a_machine_without_time_left_says_so() {
-    if fs::OpenOptions::new().write(true).open("/proc/pressure/cpu").is_err() {
-        return println!("skipped: the kernel does not report pressure to this user");
-    }
     let (strained, mut receiver) = mpsc::unbounded_channel();
     watch_pressure(&strained);
     // The test program may end before the runner has killed the loops.

@@ -119,10 +119,8 @@ async fn a_program_that_cannot_run_says_why() {
 }
 
 #[tokio::test]
+#[ignore = "needs root"]
 async fn a_program_has_its_user_its_environment_and_its_check() {
-    if !nix::unistd::geteuid().is_root() {
-        return println!("skipped: only root can start a program for another user");
-    }
     let scratch = Scratch::new();
     let reported = scratch.0.join("told");
     fs::write(&reported, "").unwrap();
@@ -227,11 +225,8 @@ fn ip(arguments: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs root"]
 async fn an_address_is_reached_at_once_and_gone_after_a_stop() {
-    if !nix::unistd::geteuid().is_root() {
-        println!("skipped: only root may change the network");
-        return;
-    }
     let (scratch, cable) = (Scratch::new(), Cable::new());
     let mut node = Node::new(&scratch, BTreeMap::new());
     let address =

@@ -142,6 +142,7 @@ fn explore(nodes: usize, writes_left: u8, promotions_left: u8, compare: Compare)
 
 #[test]
 #[expect(clippy::print_stdout, reason = "shows the size of the search")]
+#[ignore = "slow"]
 fn no_promotion_loses_an_acknowledged_write() {
     for (nodes, writes, promotions) in [(2, 3, 4), (3, 2, 2), (3, 1, 3), (4, 2, 1)] {
         println!("{nodes} nodes: {} states", explore(nodes, writes, promotions, compare).unwrap());

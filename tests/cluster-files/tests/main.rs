@@ -140,6 +140,7 @@ fn every_option_is_written() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_file_is_valid() {
     let nodes = ["alpha", "beta", "gamma"];
     let site = Site {

@@ -89,6 +89,7 @@ fn words(simulation: &Simulation, situation: &Situation, real: bool) -> Vec<Stri
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_clusters_decide_the_same_from_a_file() {
     let (mut wrong, mut refused) = (Vec::new(), 0);
     for seed in 0..400 {

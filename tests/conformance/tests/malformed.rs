@@ -117,12 +117,14 @@ fn damaged_cibs_are_refused_or_answered() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn damaged_cluster_files_are_refused_or_answered() {
     let file = |seed| import::cluster_file(&situation(seed), "imported").text;
     survive("cluster file", file, |seed, text| import::with_cluster_file(&situation(seed), text).ok());
 }
 
 #[test]
+#[ignore = "slow"]
 fn damaged_states_are_refused_or_answered() {
     let state = |seed| serde_json::to_string_pretty(&situation(seed)).expect("a state can be written");
     survive("state", state, |_, text| serde_json::from_str(text).ok());

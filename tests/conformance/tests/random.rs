@@ -3,9 +3,10 @@
 use conformance::properties::{self, FollowUp, PropertyReport};
 use conformance::random;
 use scheduler::situation::Situation;
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
-/// Number of clusters in each test run, and with `cargo xtask test --all`.
+/// Number of clusters in each test run, and at night.
 const CLUSTERS: [u64; 2] = [1_000, 10_000];
 
 /// Number of threads.
@@ -19,6 +20,7 @@ const TIME_LIMIT: Duration = Duration::from_secs(5);
 const AFTERWARDS: [(FollowUp, usize); 2] = [(FollowUp::Untouched, 15), (FollowUp::Learned, 4)];
 
 #[test]
+#[ignore = "slow"]
 fn every_answer_keeps_the_rules() {
     let shares: Vec<_> = (0..SHARES).map(|share| std::thread::spawn(move || check(share))).collect();
     let found: Vec<PropertyReport> =
@@ -35,11 +37,6 @@ fn every_answer_keeps_the_rules() {
     }
 }
 
-/// Returns `true` if all tests run (`cargo xtask test --all`), not only those that run for every change.
-fn thorough() -> bool {
-    std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all")
-}
-
 fn situation(seed: u64) -> Situation {
     Situation {
         now_ms: random::NOW * 1000,
@@ -49,7 +46,7 @@ fn situation(seed: u64) -> Situation {
 
 fn check(share: u64) -> Vec<PropertyReport> {
     let mut all = Vec::new();
-    for seed in (share..CLUSTERS[usize::from(thorough())]).step_by(usize::try_from(SHARES).expect("a few")) {
+    for seed in (share..test_depth::choose(CLUSTERS)).step_by(usize::try_from(SHARES).expect("a few")) {
         let began = Instant::now();
         let checked = std::panic::catch_unwind(|| properties::check_situation(&situation(seed), seed));
         let panics =
@@ -67,8 +64,11 @@ fn check(share: u64) -> Vec<PropertyReport> {
     all
 }
 
-/// Number of new clusters in each test run, and with `cargo xtask test --all`.
-const NEW_CLUSTERS: [u64; 2] = [100, 30_000];
+/// Seeds of further clusters in each test run.
+const FURTHER_CLUSTERS: Range<u64> = 1_000_000..1_000_100;
+
+/// Number of new clusters at night.
+const NEW_CLUSTERS: u64 = 30_000;
 
 /// Limit for the share of new clusters that violate any rule, in percent. The measured share is below 0.2.
 const MAX_VIOLATING: usize = 4;
@@ -76,10 +76,7 @@ const MAX_VIOLATING: usize = 4;
 /// Checks the actions that remain after the audit. They must be safe for every cluster.
 #[test]
 fn new_clusters_are_safe() {
-    let first = std::env::var("PACELINE_SEED").ok().and_then(|it| it.parse().ok());
-    let first: u64 = first.unwrap_or_else(|| fastrand::u64(..1 << 40));
-    println!("to repeat this test, set PACELINE_SEED={first}");
-    let seeds = first..first + NEW_CLUSTERS[usize::from(thorough())];
+    let seeds = FURTHER_CLUSTERS.chain(test_depth::new_seeds(NEW_CLUSTERS));
     let violating = seeds.clone().filter(|&seed| {
         let situation = situation(seed);
         assert_eq!(properties::check_audited_plan(&situation), [""; 0], "seed {seed}");

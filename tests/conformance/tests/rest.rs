@@ -30,6 +30,7 @@ const DIFFERENT_STATES: usize = 7;
 
 /// The look-ahead computes the state after a transition. Histories of this transition show the same state.
 #[test]
+#[ignore = "slow"]
 fn the_computed_state_is_that_of_the_histories() {
     let differs = |seed: &u64| {
         let mut situation = import::read(&random::cib(*seed)).expect("well-formed");

@@ -86,13 +86,8 @@ fn is_covered_by(part: &str, pattern: &str) -> bool {
 }
 
 #[test]
-fn random_clusters_have_every_part_of_the_schema() {
-    if std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "usual") {
-        return println!("skipped: takes long (cargo xtask test --all)");
-    }
-    if !std::path::Path::new(SCHEMAS).join("pacemaker-3.8.rng").exists() {
-        return println!("skipped: Pacemaker's schemas are not installed (apt-get install pacemaker-common)");
-    }
+#[ignore = "slow, and needs the schemas of Pacemaker"]
+fn nightly_random_clusters_have_every_part_of_the_schema() {
     let mut schema = Schema::default();
     schema.read_file("pacemaker-3.8.rng", "");
     let mut written = BTreeSet::from([String::new(), "status".to_owned()]);

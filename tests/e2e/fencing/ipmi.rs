@@ -1,6 +1,6 @@
 //! The agent `ipmi` against two implementations on loopback: the simulator of OpenIPMI, and pyghmi.
 
-use super::redfish::{is_thorough, run_agent};
+use super::redfish::run_agent;
 use crate::harness::boards::{DEVICES, LAN};
 use crate::harness::programs::{KilledOnDrop, directory};
 use std::collections::BTreeMap;
@@ -208,7 +208,7 @@ fn start_relay(board: SocketAddr, most: Duration) -> SocketAddr {
 /// All calls have the right result although replies are late, repeated and out of order. With all tests, each
 /// implementation gets 200 calls, with delays of up to 2 s.
 pub fn late_replies() -> Result<(), String> {
-    let (boards, calls, most) = if is_thorough() { (20, 10, 2000) } else { (1, 4, 600) };
+    let (boards, calls, most) = if test_depth::is_nightly() { (20, 10, 2000) } else { (1, 4, 600) };
     let call_board = |implementation: Implementation| {
         let board = Board::start(implementation)?;
         let relay = start_relay(board.address, Duration::from_millis(most));

@@ -147,11 +147,6 @@ fn parameters(boards: &RedfishBoards, action: &str, trust: &str) -> String {
     )
 }
 
-/// Returns `true` if slow tests are enabled.
-pub fn is_thorough() -> bool {
-    std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all")
-}
-
 fn own_agent() -> Command {
     let mut agent = Command::new(directory().join("paceline"));
     agent.args(["fence-agent", "redfish"]);
@@ -161,7 +156,8 @@ fn own_agent() -> Command {
 fn every_fault(boards: &RedfishBoards) -> Result<(), String> {
     let power = boards.directory.join("alpha.power");
     // Cases with a timeout take a third of the time.
-    for (fault, more, expected) in FAULTS.into_iter().filter(|(_, more, _)| is_thorough() || !more.contains("timeout"))
+    for (fault, more, expected) in
+        FAULTS.into_iter().filter(|(_, more, _)| test_depth::is_nightly() || !more.contains("timeout"))
     {
         boards.set_fault("alpha", fault)?;
         fs::write(&power, "On\n").map_err(|error| error.to_string())?;
@@ -262,7 +258,7 @@ pub fn hosts() -> Result<(), String> {
 
     let mut agents = vec![("redfish", pinned.as_str())];
     // This takes another 15 seconds.
-    if is_thorough() {
+    if test_depth::is_nightly() {
         agents.push(("fence_redfish", "ssl_insecure = true"));
     }
     let mut times = Vec::new();

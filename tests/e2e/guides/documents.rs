@@ -4,6 +4,7 @@
 
 use super::book::{self, Page};
 use crate::harness::programs;
+use nix::unistd::{User, getuid};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -121,6 +122,9 @@ fn run_step(step: &Step, home: &Path) -> Result<(), String> {
         .output()
         .map_err(|error| error.to_string())?;
     let text = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    // The pages show the commands of root.
+    let user = User::from_uid(getuid()).ok().flatten().map_or_else(|| getuid().to_string(), |user| user.name);
+    let text = text.replace(&format!(" {user} on "), " root on ");
     step.check(output.status.success(), &text).map_err(|difference| format!("$ {difference}"))
 }
 

@@ -237,7 +237,7 @@ pub fn everything() -> Result<(), String> {
 
     scenario.apply("own.toml", &with("ipmi", "secret"))?;
     // This takes half a minute.
-    if std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all") {
+    if test_depth::is_nightly() {
         scenario.dead_board(&boards)?;
     }
 

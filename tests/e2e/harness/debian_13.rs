@@ -2,7 +2,6 @@
 
 use super::programs;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Directory of the built system. All clones of the repository share it.
@@ -10,18 +9,10 @@ const CACHE: &str = "/var/cache/paceline-e2e/debian-13";
 
 static IS_SELECTED: AtomicBool = AtomicBool::new(false);
 
-/// Builds the system if necessary. Returns the reason if that is impossible.
-pub fn missing() -> Option<String> {
-    static BUILT: OnceLock<Result<(), String>> = OnceLock::new();
-    let built = BUILT.get_or_init(|| {
-        programs::build_once(Path::new(CACHE), include_str!("debian-13.sh")).inspect_err(|error| println!("{error}"))
-    });
-    built.as_ref().err().map(|error| format!("cannot build Debian 13: {}", error.lines().last().unwrap_or_default()))
-}
-
-/// Makes all hosts with systemd in this process use Debian 13.
-pub fn select() {
+/// Makes all hosts with systemd in this process use Debian 13. Builds the system if necessary.
+pub fn select() -> Result<(), String> {
     IS_SELECTED.store(true, Ordering::Relaxed);
+    programs::build_once(Path::new(CACHE), include_str!("debian-13.sh"))
 }
 
 /// Returns the root directory of Debian 13, if it is selected.

@@ -5,14 +5,17 @@
 
 use super::{debian_13, programs};
 use libtest_mimic::{Arguments, Failed, Trial};
+use nix::unistd::geteuid;
 use std::io::{Read, Seek};
 use std::os::unix::process::CommandExt;
+use std::path::Path;
 use std::process::{Command, ExitCode, Stdio};
+use test_depth::Depth;
 
 /// First argument with which this program runs one test in its own process.
 pub const RUN_ONE: &str = "run-one";
 
-/// Kind of the tests that run while no other test does. The filter `[alone]` selects them.
+/// Label of the tests that run while no other test does.
 const ALONE: &str = "alone";
 
 /// Maximum number of tests at the same time. Each one has several daemons, which use limited resources of the kernel.
@@ -27,13 +30,15 @@ pub type Test = (&'static str, Needs, fn() -> Result<(), String>);
 /// Requirements of a test in addition to the built programs.
 #[derive(Clone, Copy)]
 pub enum Needs {
-    /// No requirements: runs anywhere as any user.
+    /// No requirements: `cargo test` runs the test, as any user.
     Nothing,
+    /// Only time: the test takes several seconds, or needs optimised programs.
+    Time,
     /// Files from installed packages.
     Files(&'static [&'static str]),
     /// Root, namespaces and these files.
     Root(&'static [&'static str]),
-    /// Like `Root`, but the test takes more than 15 seconds. It only runs with all tests.
+    /// Like `Root`, but the test takes more than 15 seconds. It runs at night.
     Long(&'static [&'static str]),
     /// Like `Long`, but the hosts run Debian 13.
     Debian13(&'static [&'static str]),
@@ -42,60 +47,70 @@ pub enum Needs {
 }
 
 impl Needs {
-    /// Returns the reason why the requirements are not met here.
-    fn missing(&self) -> Option<String> {
+    fn depth(self) -> Depth {
         match self {
-            Needs::Nothing => None,
-            Needs::Files(files) => absent(files),
-            Needs::LaterRelease => std::env::var_os(crate::nodes::releases::LATER)
-                .is_none()
-                .then(|| "needs a second build (cargo xtask upgrade)".into()),
-            Needs::Long(_) if std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "usual") => {
-                Some("takes long (cargo xtask test --all)".into())
-            }
-            Needs::Root(_) | Needs::Long(_) if !nix::unistd::geteuid().is_root() => {
-                Some("needs root (network namespaces)".into())
-            }
-            Needs::Root(files) | Needs::Long(files) => absent(files),
-            Needs::Debian13(files) => Needs::Long(files).missing().or_else(debian_13::missing),
+            Needs::Nothing => Depth::Always,
+            Needs::Time => Depth::Ci("slow"),
+            Needs::Files(_) => Depth::Ci("needs Debian packages"),
+            Needs::Root(_) => Depth::Ci("needs root"),
+            Needs::Long(_) | Needs::Debian13(_) => Depth::Nightly("slow, and needs root"),
+            Needs::LaterRelease => Depth::Nightly("needs a second build"),
         }
     }
-}
 
-/// Returns a message that lists the missing files, if there are any.
-fn absent(files: &[&str]) -> Option<String> {
-    let absent: Vec<_> = files.iter().copied().filter(|file| !std::path::Path::new(file).exists()).collect();
-    (!absent.is_empty()).then(|| format!("not installed: {}", absent.join(", ")))
+    /// Fails unless this host meets the requirements.
+    fn check(self) -> Result<(), String> {
+        let files = match self {
+            Needs::Nothing | Needs::Time => &[],
+            Needs::Files(files) => files,
+            Needs::Root(files) | Needs::Long(files) | Needs::Debian13(files) if geteuid().is_root() => files,
+            Needs::Root(_) | Needs::Long(_) | Needs::Debian13(_) => return Err("needs root".into()),
+            Needs::LaterRelease if std::env::var_os(crate::nodes::releases::LATER).is_some() => &[],
+            Needs::LaterRelease => return Err("needs a second build: run `cargo xtask upgrade`".into()),
+        };
+        let absent: Vec<_> = files.iter().copied().filter(|file| !Path::new(file).exists()).collect();
+        let option = if matches!(self.depth(), Depth::Nightly(_)) { " --nightly" } else { "" };
+        if absent.is_empty() {
+            return Ok(());
+        }
+        Err(format!("not installed: {}; run `cargo xtask setup{option}`", absent.join(", ")))
+    }
 }
 
 /// Runs the tests that the command line selects.
 pub fn run_all(untimed: &[Test], timed: &[Test]) -> ExitCode {
     let arguments = Arguments::from_args();
     let (long, short): (Vec<&Test>, _) =
-        untimed.iter().partition(|(_, needs, _)| matches!(needs, Needs::Long(_) | Needs::Debian13(_)));
+        untimed.iter().partition(|(_, needs, _)| matches!(needs.depth(), Depth::Nightly(_)));
     // The tests mostly wait for timeouts of the cluster.
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let threads = arguments.test_threads.unwrap_or((cores * 3 / 2).min(MAX_PARALLEL));
-    let parallel = run_kind(&arguments, short, "", threads);
-    let long = run_kind(&arguments, long, "long", threads.min(MAX_PARALLEL_LONG));
-    let alone = run_kind(&arguments, timed.iter().collect(), ALONE, 1);
-    if parallel && long && alone { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    let alone = timed.iter().map(trial).map(|trial| {
+        let kind = if trial.kind().is_empty() { ALONE.to_owned() } else { format!("{}, {ALONE}", trial.kind()) };
+        trial.with_kind(kind)
+    });
+    let mut groups: Vec<(Vec<Trial>, usize)> = vec![
+        (short.into_iter().map(trial).collect(), threads),
+        (long.into_iter().map(trial).collect(), threads.min(MAX_PARALLEL_LONG)),
+        (alone.collect(), 1),
+    ];
+    groups.retain(|(trials, _)| trials.iter().any(|trial| !arguments.is_filtered_out(trial)));
+    if groups.is_empty() && test_depth::is_nightly() {
+        return exit_code(Err("no test matches: correct the filter in xtask/src/nightly.rs".into()));
+    }
+    let failed = groups.into_iter().filter_map(|(trials, threads)| {
+        let arguments = Arguments { test_threads: Some(threads), ..arguments.clone() };
+        libtest_mimic::run(&arguments, trials).has_failed().then_some(())
+    });
+    if failed.count() == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Runs tests of one kind, `threads` at a time. Returns `true` if none failed.
-fn run_kind(arguments: &Arguments, tests: Vec<&Test>, kind: &str, threads: usize) -> bool {
-    let mut trials = Vec::new();
-    for &(name, needs, _) in tests {
-        let trial = || Trial::test(name, move || spawn(name)).with_kind(kind);
-        // The check of the requirements can take minutes. The flag keeps the test for `--ignored`.
-        if !arguments.is_filtered_out(&trial().with_ignored_flag(true)) {
-            let missing = if arguments.list { None } else { needs.missing().or_else(programs::missing) };
-            trials.push(trial().with_ignored_flag(missing.is_some()));
-            missing.inspect(|reason| println!("skipped: {name}: {reason}"));
-        }
-    }
-    let arguments = Arguments { test_threads: Some(threads), ..arguments.clone() };
-    trials.is_empty() || !libtest_mimic::run(&arguments, trials).has_failed()
+fn trial(&(name, needs, _): &Test) -> Trial {
+    needs.depth().trial(name, move || {
+        needs.check()?;
+        programs::build()?;
+        spawn(name)
+    })
 }
 
 /// Runs a test in a new process. Prints its output, or returns it as the error.
@@ -104,7 +119,8 @@ fn spawn(name: &str) -> Result<(), Failed> {
     let mut log = tempfile::tempfile()?;
     let mut command = Command::new(std::env::current_exe()?);
     command.args([RUN_ONE, name]).stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log.try_clone()?);
-    // Ctrl-C must not reach a running test: it removes its hosts and namespaces only at its end.
+    // Ctrl-C must not reach a running test: it removes its hosts and namespaces only at its end. For the tests
+    // of `cargo test`, which have none, `tests/isolate.sh` ends the processes.
     let status = command.process_group(0).status()?;
     let mut output = Vec::new();
     log.rewind()?;
@@ -120,10 +136,7 @@ fn spawn(name: &str) -> Result<(), Failed> {
 /// Runs the test with this name in this process.
 pub fn run_one(tests: &[Test], name: &str) -> ExitCode {
     let result = match tests.iter().filter(|(known, _, _)| *known == name).collect::<Vec<_>>()[..] {
-        [(_, Needs::Debian13(_), test)] => {
-            debian_13::select();
-            test()
-        }
+        [(_, Needs::Debian13(_), test)] => debian_13::select().and_then(|()| test()),
         [(_, _, test)] => test(),
         ref found => Err(format!("{} tests have the name {name:?} instead of one", found.len())),
     };

@@ -283,6 +283,7 @@ fn every_fifth_frame_lost_changes_no_view() -> Verdict {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sixty_four_nodes_with_long_names_find_each_other() -> Verdict {
     let mut world = World::stopped(&RingWorldOptions { tail: NAME_SUFFIX, ..RingWorldOptions::new(64) }, 1);
     world.network.quality = NetworkQuality { loss: 0.002, ..WITHOUT_FAULTS };

@@ -2,7 +2,7 @@
 //! of resources at once, first without clients, then with clients that wait or request the summary without a pause.
 
 use super::sandbox::{NODES, SandboxCluster};
-use crate::workspace::{build_programs, programs_directory};
+use crate::workspace::build_release;
 use anyhow::{Context, Result, bail};
 use clap::{Args, ValueEnum};
 use std::fmt::Write as _;
@@ -61,10 +61,7 @@ struct Round {
 pub fn run(options: &WatchOptions) -> Result<bool> {
     let programs = match &options.programs {
         Some(directory) => directory.clone(),
-        None => {
-            build_programs()?;
-            programs_directory()?
-        }
+        None => build_release()?,
     };
     println!("{} resources ({:?}) on {} nodes", options.resources, options.kind, NODES.len());
     let mut times = [Duration::MAX; 2];

@@ -2,7 +2,6 @@
 
 use crate::workspace::{check_success, programs_directory};
 use anyhow::{Context, Result};
-use nix::sys::signal::{SigSet, Signal};
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::PathBuf;
@@ -16,15 +15,6 @@ pub struct Sandbox {
     pub service: SocketAddr,
     /// Guard process. It shuts the cluster down as soon as the demo ends, for whatever reason.
     guard: Option<Child>,
-}
-
-/// Blocks SIGINT and SIGTERM, so that only the thread that [`Sandbox::start`] starts receives them.
-pub fn block_signals() -> Result<()> {
-    exit_signals().thread_block().context("cannot block signals")
-}
-
-fn exit_signals() -> SigSet {
-    [Signal::SIGINT, Signal::SIGTERM].into_iter().collect()
 }
 
 impl Sandbox {
@@ -45,7 +35,6 @@ impl Sandbox {
         fs::write(&file, text).with_context(|| format!("cannot write {}", file.display()))?;
         let paceline = programs_directory()?.join("paceline");
         let mut sandbox = Sandbox { directory, paceline, service, guard: None };
-        shut_down_on_signal(sandbox.sandbox_command(&["down"]));
         println!("starting alpha, beta and gamma on loopback ...");
         let path = file.display().to_string();
         let guard = sandbox
@@ -140,23 +129,6 @@ impl Drop for Sandbox {
             eprintln!("demo: {error:#}");
         }
     }
-}
-
-/// Shuts the cluster down on Ctrl-C, then exits.
-fn shut_down_on_signal(mut down: Command) {
-    std::thread::spawn(move || {
-        if exit_signals().wait().is_ok() {
-            println!("\ninterrupted; shutting the cluster down");
-            // If this fails, the cluster still ends with this process, because the guard pipe closes.
-            let _ = down.status();
-            if let Some(directory) =
-                down.get_args().last().map(PathBuf::from).and_then(|d| d.parent().map(PathBuf::from))
-            {
-                let _ = fs::remove_dir_all(directory);
-            }
-            std::process::exit(130);
-        }
-    });
 }
 
 fn free_address() -> Result<SocketAddr> {

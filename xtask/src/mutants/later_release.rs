@@ -2,7 +2,7 @@
 //! has one addition of each kind that `CONTRIBUTING.md` allows, so this list is also an example of those rules.
 
 use super::{Mutant, mutant, replace_once, update_copy};
-use crate::workspace::{build_programs, cargo, e2e, root, target_directory};
+use crate::workspace::{cargo, e2e, root, target_directory};
 use anyhow::{Context, Result, ensure};
 
 const CHANGES: &[Mutant] = &[
@@ -58,20 +58,14 @@ const CHANGES: &[Mutant] = &[
 
 /// Builds the later release and runs its test. Returns `true` if it passed.
 pub fn run() -> Result<bool> {
-    build_programs()?;
     println!("building a later release (the first time takes a few minutes) ...");
     let (copy, target) = (target_directory().join("later/project"), target_directory().join("later/target"));
     update_copy(root(), &copy)?;
     CHANGES.iter().try_for_each(|change| replace_once(&copy.join(change.file), change.from, change.to))?;
     let mut build = cargo(&["build", "--quiet", "--package=paceline-cli", "--package=paceline-daemon"]);
     build.current_dir(&copy).env("CARGO_TARGET_DIR", &target);
-    // These programs run only one short test.
-    build.args(
-        ["api", "cib", "config", "crm", "membership", "scheduler"]
-            .map(|it| format!("--config=profile.dev.package.{it}.opt-level=0")),
-    );
     ensure!(build.status().context("cannot run cargo build")?.success(), "cargo build failed; see above");
-    let mut test = e2e(&["life: an upgrade node by node"]);
+    let mut test = e2e(&["--ignored", "life: an upgrade node by node"]);
     test.env("PACELINE_LATER", target.join("debug"));
     Ok(test.status().context("cannot run the test program e2e")?.success())
 }

@@ -1,6 +1,6 @@
 //! Rules of replication, each switched off in turn. All switches are built into one copy, and a variable selects one.
 
-use super::{cargo_in_copy, replace_once, run_simulation, update_copy};
+use super::{replace_once, run_simulation, test_in_copy, update_copy};
 use crate::workspace::{root, target_directory};
 use anyhow::{Context, Result, bail};
 use std::path::Path;
@@ -344,8 +344,7 @@ pub(super) fn run(name: &str) -> Result<bool> {
             Detector::Model(test, bound) => run_test(&copy, &switch, test, bound)?,
             Detector::Test(test) => run_test(&copy, &switch, test, "")?,
             Detector::World(options) => {
-                let mut command =
-                    cargo_in_copy(&copy, &["test", "--quiet", "-p", "paceline-world", "--test", "sim", "--"]);
+                let mut command = test_in_copy(&copy, &["-p", "paceline-world", "--test", "sim", "--"]);
                 command.args(options).env(&switch, "off").env_remove("RUSTFLAGS");
                 run_simulation(command, MAX_WORLDS)?.map(|(law, seed)| (law, format!("seed {seed}")))
             }
@@ -359,7 +358,7 @@ pub(super) fn run(name: &str) -> Result<bool> {
 
 /// Runs a test of `crm` with one rule off. Returns the violation and the length of its history, if the test fails.
 fn run_test(copy: &Path, switch: &str, test: &str, bound: &str) -> Result<Option<(String, String)>> {
-    let mut command = cargo_in_copy(copy, &["test", "--quiet", "--package", "paceline-crm", "--lib", "--", test]);
+    let mut command = test_in_copy(copy, &["--package", "paceline-crm", "--lib", "--", "--include-ignored", test]);
     command.env(switch, "off").env("PACELINE_MODEL", bound).env_remove("RUSTFLAGS");
     let output = command.output().context("cannot run the tests of crm")?;
     let text = String::from_utf8_lossy(&output.stdout);

@@ -319,6 +319,7 @@ impl World {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_part_at_most() {
     let mut granted = 0;
     for seed in 0..800 {

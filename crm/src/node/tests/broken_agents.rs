@@ -251,6 +251,7 @@ fn random_step(random: &mut fastrand::Rng, place: &'static str) -> Step {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_history_of_a_broken_agent_starts_a_second_copy() {
     let mut failures = Vec::new();
     for seed in seeds(60) {
@@ -298,6 +299,7 @@ fn a_remote_node_knows_what_it_has_started_after_all_daemons_have_restarted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_second_copy_follows_a_start_by_hand_where_the_agent_is_broken() {
     use Step::*;
     let mut failures = Vec::new();
@@ -400,6 +402,7 @@ fn a_disabled_service_that_cannot_be_checked_is_not_shown_as_stopped() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_probe_that_fails_in_maintenance_outlasts_its_node_and_its_resource() {
     use Step::*;
     for host in ["gamma", "far"] {
@@ -560,6 +563,7 @@ fn a_node_without_the_agent_delays_no_other_start() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_service_that_was_moved_to_a_node_in_maintenance_starts_nowhere_else() {
     use Step::{Break, Cleanup, CleanupOn, KillDaemon, Maintenance, Manage, StartByHand, StopByHand, StopDaemon};
     for (place, host) in [("alpha", "gamma"), ("alpha", "far"), ("far", "gamma")] {

@@ -20,7 +20,7 @@ use std::time::Duration;
 
 /// Number of scenarios that are the same in every run, and of new ones.
 const KNOWN: u64 = 40;
-const NEW: u64 = 20;
+const MORE: u64 = 20;
 const STEPS: u32 = 250;
 const CHANGES: u64 = 12;
 
@@ -250,18 +250,20 @@ impl Scenario {
     }
 }
 
-/// Returns the seeds of the scenarios. `SEED` repeats one, and `NEW` runs more of them.
+/// Returns the seeds of the scenarios: the known ones and `more`. The nightly run adds new ones. `SEED` repeats one.
 #[expect(clippy::disallowed_methods, reason = "the environment chooses the scenarios")]
-pub(super) fn seeds(new: u64) -> Vec<u64> {
-    let given = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
-    let new = (0..given("NEW").unwrap_or(new)).map(|_| fastrand::u64(KNOWN..));
-    given("SEED").map_or_else(|| (0..KNOWN).chain(new).collect(), |seed| vec![seed])
+pub(super) fn seeds(more: u64) -> Vec<u64> {
+    match std::env::var("SEED") {
+        Ok(seed) => vec![seed.parse().expect("SEED is a number")],
+        Err(_) => (0..KNOWN + more).chain(test_depth::new_seeds(10 * more)).collect(),
+    }
 }
 
 #[test]
+#[ignore = "slow"]
 fn whatever_happens_nothing_runs_twice_and_nothing_acknowledged_is_lost() {
     let (mut granted, mut has_reported_idle) = (0, 0);
-    let seeds = seeds(NEW);
+    let seeds = seeds(MORE);
     for &seed in &seeds {
         let mut scenario = Scenario::new(seed);
         scenario.run(seed, |scenario| {

@@ -33,6 +33,7 @@ fn random_location(random: &mut fastrand::Rng) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_cib_agrees_with_the_scheduler_on_probes() {
     for seed in seeds(3000) {
         let random = &mut fastrand::Rng::with_seed(seed);

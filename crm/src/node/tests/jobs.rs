@@ -68,6 +68,7 @@ fn a_job_runs_once_at_its_time_where_its_resource_runs() {
 /// The DC, on which the resource runs, is lost after any number of messages, some of which only it has received. If the
 /// others know that the run was to begin, they cannot know if it has, and do not repeat it.
 #[test]
+#[ignore = "slow"]
 fn no_time_has_two_runs_if_the_dc_is_lost_at_that_time() {
     let mut without_run = 0;
     for (heard, alone) in (0..12).flat_map(|heard| (0..4).map(move |alone| (heard, alone))) {

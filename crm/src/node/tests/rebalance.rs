@@ -205,6 +205,7 @@ fn a_rebalance_outlasts_a_new_view_but_no_new_file() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_constraints_reach_a_stable_placement() {
     for seed in 0..25 {
         let mut rng = fastrand::Rng::with_seed(seed);

@@ -167,6 +167,7 @@ impl Scenario {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_copy_that_was_started_by_hand_restarts_with_the_last_parameters() {
     for (host, uses_maintenance) in HOSTS.into_iter().flat_map(|it| [(it, false), (it, true)]) {
         let moved = MoveByHand(host);
@@ -178,6 +179,7 @@ fn a_copy_that_was_started_by_hand_restarts_with_the_last_parameters() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_copy_is_found_that_starts_between_a_probe_and_the_change() {
     for (host, uses_maintenance) in ["gamma", "far"].into_iter().flat_map(|it| [(it, false), (it, true)]) {
         for change in [Change, ChangeAndManage, Replace] {
@@ -242,6 +244,7 @@ fn a_start_needs_a_confirmation_if_the_old_definition_could_not_be_probed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_other_kind_of_change_hides_a_copy() {
     let rule = "sets = [{ of = 'params', values = { file = 'new' }, rule = 'release eq new', score = 9 }]";
     let moved = MoveByHand("gamma");
@@ -612,6 +615,7 @@ fn a_change_waits_only_until_its_probes_have_ended() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_change_of_parameters_hides_a_copy() {
     let mut failures = Vec::new();
     for seed in seeds(60) {

@@ -130,6 +130,7 @@ fn a_daemon_that_does_not_return_is_fenced_and_reported() {
 
 /// One or all nodes lose power after each step of an upgrade. If a client got its reply, the upgrade is not lost.
 #[test]
+#[ignore = "slow"]
 fn a_power_cut_does_not_undo_an_upgrade() {
     let upgrade = || ControlRequest::Upgrade { dry_run: false };
     for victims in [&["alpha"], &["beta"], &["gamma"], THREE] {

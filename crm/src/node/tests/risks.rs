@@ -99,6 +99,7 @@ fn pass_and_check(cluster: &mut Cluster, names: &[&str], time: Duration) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_forgotten_override_is_a_risk_until_it_ends() {
     let hour = Duration::from_secs(3600);
     let mut cluster =
@@ -127,6 +128,7 @@ fn a_forgotten_override_is_a_risk_until_it_ends() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_whose_fencing_was_not_tested_is_a_risk_if_the_file_says_so() {
     let file = "[properties]\nfencing-test-interval = \"2h\"\n".to_owned() + &service("web");
     let mut cluster = Cluster::started(THREE, &file);

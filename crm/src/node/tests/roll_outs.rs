@@ -286,6 +286,7 @@ fn expect_members(cluster: &mut Cluster, seconds: u64, counts: [usize; 3]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_new_member_of_a_cloned_group_starts_in_turns() {
     for (at, options) in (0..3).flat_map(|at| ["", "notify = true\n", "globally-unique = true\n"].map(|it| (at, it))) {
         let mut cluster = Cluster::idle(THREE, &cloned_group(None, options));
@@ -299,6 +300,7 @@ fn a_new_member_of_a_cloned_group_starts_in_turns() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_bad_member_pauses_the_roll_out_and_the_other_instances_recover_without_it() {
     for at in 0..3 {
         let mut cluster = Cluster::idle(THREE, &cloned_group(None, ""));
@@ -316,6 +318,7 @@ fn a_bad_member_pauses_the_roll_out_and_the_other_instances_recover_without_it()
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_bad_member_is_rolled_back_until_the_file_corrects_it() {
     for (at, release) in (0..3).flat_map(|at| [(at, 0), (at, 1)]) {
         let mut cluster = Cluster::idle(THREE, &cloned_group(None, ROLL_BACK));

@@ -94,6 +94,7 @@ fn fail_check(option: &str, place: &str, events: &[Event]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_check_that_may_fail_while_its_service_runs_never_replaces_a_stop() {
     use Event::{Cleanup, KillDaemon, Maintenance, Release, RemoveOption, RestartMembers};
     let rule = "sets = [{ of = 'meta', rule = 'date gt 1970-01-01T00:00:01Z', values = { tolerated-failures = 30 } }]";

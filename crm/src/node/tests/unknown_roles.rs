@@ -27,6 +27,7 @@ pub(super) fn with_primary(text: &str) -> Cluster {
 
 #[test]
 #[expect(clippy::print_stdout, reason = "the last line names the seed that has failed")]
+#[ignore = "slow"]
 fn no_history_of_a_broken_agent_promotes_a_second_instance() {
     for seed in seeds(60) {
         let mut random = fastrand::Rng::with_seed(seed);

@@ -169,6 +169,7 @@ fn history(seed: u64, mistake: Mistake) -> (bool, u32) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_history_ends_in_two_quorate_sides() {
     let mut shrunk = 0;
     for seed in 0..600 {

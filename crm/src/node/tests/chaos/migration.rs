@@ -142,6 +142,7 @@ impl Scenario {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_migrating_machine_never_runs_twice() {
     // In these scenarios, a new term deleted the record of a migration from the remote node.
     for seed in seeds(100).into_iter().chain([16609884089513021390, 1024412334926831014, 9956479948677183486]) {

@@ -145,6 +145,7 @@ fn a_removed_node_gets_its_dismissal_even_with_a_revoked_certificate() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_former_host_of_a_name_gets_its_dismissal_and_no_link() {
     let orders = [("alpha", "beta"), ("beta", "alpha")];
     for ((member, name), is_linked_first) in orders.into_iter().flat_map(|names| [(names, false), (names, true)]) {

@@ -1,7 +1,19 @@
-//! Debian packages that the system tests need. They are installed if possible, else listed.
+//! `cargo xtask setup`: installs the Debian packages that the ignored tests need. No other command installs packages.
 
+use anyhow::{Result, ensure};
+use clap::Args;
 use std::path::Path;
 use std::process::{Command, Stdio};
+
+#[derive(Args)]
+pub struct SetupOptions {
+    /// Also install the packages for `cargo xtask nightly`
+    #[arg(long)]
+    nightly: bool,
+    /// Only list the missing packages
+    #[arg(long)]
+    dry_run: bool,
+}
 
 /// Package, possible paths of a file that it contains, and the subject of the tests that need it.
 type Package = (&'static str, &'static str, &'static str);
@@ -44,8 +56,8 @@ const NEEDED: [Package; 35] = [
     ("valgrind", "/usr/bin/valgrind", "instruction counts"),
 ];
 
-/// Packages for tests that only run with `--all`.
-const NEEDED_FOR_ALL: [Package; 26] = [
+/// Packages for the nightly run.
+const NEEDED_AT_NIGHT: [Package; 26] = [
     ("keepalived", "/usr/sbin/keepalived", "the comparison with keepalived"),
     ("python3-etcd", "/usr/lib/python3/dist-packages/etcd", "Patroni"),
     ("etcd-server", "/usr/bin/etcd", "Patroni"),
@@ -78,22 +90,23 @@ fn is_installed(files: &str) -> bool {
     files.split(' ').any(|file| Path::new(file).exists())
 }
 
-/// Installs missing packages for the usual tests, or for all of them, if this process is root and apt is available.
-/// Otherwise, prints which tests are skipped.
-pub fn install_missing(all: bool) {
-    let needed = NEEDED.iter().chain(NEEDED_FOR_ALL.iter().filter(|_| all));
+/// Installs the missing packages. Fails without root or apt, and if a package cannot be installed.
+pub fn run(options: &SetupOptions) -> Result<bool> {
+    let needed = NEEDED.iter().chain(NEEDED_AT_NIGHT.iter().filter(|_| options.nightly));
     let missing: Vec<_> = needed.filter(|(_, files, _)| !is_installed(files)).collect();
+    for (package, _, purpose) in &missing {
+        println!("missing: {package}, for {purpose}");
+    }
     if missing.is_empty() {
-        return;
+        println!("all packages are installed");
     }
-    if !nix::unistd::geteuid().is_root() || !Path::new("/usr/bin/apt-get").exists() {
-        for (package, _, purpose) in &missing {
-            println!("not installed (needs root and apt): {package}; tests with {purpose} are skipped");
-        }
-        return;
+    if missing.is_empty() || options.dry_run {
+        return Ok(true);
     }
+    ensure!(Path::new("/usr/bin/apt-get").exists(), "cannot install the packages: this needs Debian 12");
+    ensure!(nix::unistd::geteuid().is_root(), "cannot install the packages: run this command as root");
     let names: Vec<&str> = missing.iter().map(|(package, _, _)| *package).collect();
-    println!("installing {} ...", names.join(", "));
+    println!("installing {} packages ...", names.len());
     let apt = |arguments: &[&str]| {
         Command::new("apt-get")
             .args(arguments)
@@ -106,12 +119,11 @@ pub fn install_missing(all: bool) {
             .is_ok_and(|status| status.success())
     };
     let install = |names: &[&str]| apt(&[&["install", "-y", "-qq", "--no-install-recommends"], names].concat());
-    if !apt(&["update", "-qq"]) {
-        println!("apt-get could not install them; the tests that need them are skipped");
-    } else if !install(&names) {
+    ensure!(apt(&["update", "-qq"]), "apt-get update failed; see above");
+    if !install(&names) {
         // One package that conflicts with the host must not keep out the others.
-        for (package, _, purpose) in missing.iter().filter(|(package, _, _)| !install(&[package])) {
-            println!("apt-get could not install {package}; tests with {purpose} are skipped");
-        }
+        let failed: Vec<&str> = names.iter().copied().filter(|name| !install(&[name])).collect();
+        ensure!(failed.is_empty(), "apt-get cannot install {}; see above", failed.join(", "));
     }
+    Ok(true)
 }

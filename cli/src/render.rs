@@ -10,7 +10,6 @@ pub(crate) mod metrics;
 pub(crate) mod plan;
 pub(crate) mod problems;
 pub(crate) mod quorum;
-pub(crate) mod record;
 pub(crate) mod ring;
 pub(crate) mod status;
 #[cfg(test)]

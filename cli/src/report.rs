@@ -123,7 +123,7 @@ mod tests {
     fn a_report_answers_what_the_daemon_had_answered() {
         let home = tempfile::tempdir().unwrap();
         let path = home.path().join("report.tar.gz");
-        let answer = ControlResponse::Recorded { file: "for a test".to_owned() };
+        let answer = ControlResponse::Invalid { problems: Vec::new() };
         let event = r#"{"response":"event","wall_ms":1,"kind":"alert","subject":null,"text":"one"}"#;
         let mut writer = Writer::create(&path, "folder").unwrap();
         writer.add("ring.json", &serde_json::to_vec(&answer).unwrap()).unwrap();

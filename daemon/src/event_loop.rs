@@ -398,14 +398,6 @@ impl EventLoop {
                 self.host.reply(client, self.keys.response());
                 None
             }
-            ClientEvent::Request(client, ControlRequest::RecordRing) => {
-                if let Some(answers) = self.reply_queue(client) {
-                    self.ring.handle.request_recording(move |stored| {
-                        let _ = answers.try_send(report::recording_reply(stored).into());
-                    });
-                }
-                None
-            }
             ClientEvent::Request(client, ControlRequest::StoredEvents) => {
                 if let Some(answers) = self.reply_queue(client) {
                     self.events.send_all(answers);

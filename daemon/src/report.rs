@@ -1,21 +1,8 @@
 //! Converts data of the ring thread to types of the control interface.
 
-use api::control::{ControlResponse, LinkReport, PeerLinks, Refusal, RingReport, TimeReport};
+use api::control::{LinkReport, PeerLinks, RingReport, TimeReport};
 use membership::DerivedTime;
 use membership_io::{LinkStatus, PeerStatus, RingThreadStatus};
-use std::path::PathBuf;
-
-/// Returns the reply to a request for a recording of the ring.
-pub fn recording_reply(stored: Result<PathBuf, String>) -> ControlResponse {
-    match stored {
-        Ok(path) => ControlResponse::Recorded { file: path.display().to_string() },
-        Err(message) => ControlResponse::Refused {
-            kind: Refusal::Unavailable,
-            message,
-            hint: Some("check the free disk space and the owner of the state directory".to_owned()),
-        },
-    }
-}
 
 /// Returns the report about this node's ring. `missing`: configured addresses that the host does not have.
 pub fn ring_report(status: RingThreadStatus, missing: Vec<String>) -> RingReport {

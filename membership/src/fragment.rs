@@ -5,8 +5,6 @@
 //! by a view change is sent again from the start. An [`Assembly`] joins the pieces of one sender. They arrive in order,
 //! so it only appends.
 
-pub(crate) mod blank;
-
 use crate::frame::CHUNK_OVERHEAD;
 use crate::ring::MAX_MESSAGE;
 use bytes::{Bytes, BytesMut};
@@ -49,9 +47,8 @@ pub struct Chunk {
 }
 
 /// Messages that have not been sent completely, oldest first.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Outbox {
-    #[serde(with = "blank")]
     messages: VecDeque<Bytes>,
     bytes: usize,
     /// Bytes of the first message that are already in packets of the current view.
@@ -111,18 +108,17 @@ impl Outbox {
 }
 
 /// Reassembles the messages of one sender.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Assembly {
     partial: Option<PartialMessage>,
 }
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 struct PartialMessage {
     /// Length of the whole message.
     total: usize,
     len: usize,
     /// Received pieces, which are joined once at the end.
-    #[serde(with = "blank")]
     pieces: Vec<Bytes>,
 }
 

@@ -20,9 +20,7 @@ use crate::codec::{self, CodecError};
 use crate::view::{Incarnation, RingId};
 use bytes::Bytes;
 use config::NodeId;
-use serde::de::{SeqAccess, Visitor};
-use serde::{Deserialize, Deserializer, Serialize};
-use std::fmt;
+use serde::{Deserialize, Serialize};
 
 const MAGIC: [u8; 2] = *b"PL";
 /// Supported version of the frame format.
@@ -267,21 +265,6 @@ pub enum FrameError {
 }
 
 impl Frame {
-    /// Returns the kind: "join", "commit", "token", "data", "beat", "wanted", "leave", "have" or "segment".
-    pub(crate) fn kind(&self) -> &'static str {
-        match self {
-            Frame::Join(_) => "join",
-            Frame::Commit(_) => "commit",
-            Frame::Token(_) => "token",
-            Frame::Data(_) => "data",
-            Frame::Beat(_) => "beat",
-            Frame::Wanted(_) => "wanted",
-            Frame::Leave(_) => "leave",
-            Frame::Have(_) => "have",
-            Frame::Segment(_) => "segment",
-        }
-    }
-
     /// Encodes the frame, including its envelope.
     pub fn encode(&self) -> Bytes {
         let written = |kind, write: &dyn Fn(&mut Vec<u8>) -> Result<(), CodecError>| {
@@ -350,44 +333,6 @@ fn decode_data(body: &Bytes) -> Result<Data, FrameError> {
 /// Returns `true` if the bytes look like a token. Only the envelope is read, which is enough for statistics.
 pub(crate) fn is_token(bytes: &[u8]) -> bool {
     bytes.len() >= ENVELOPE && bytes[..2] == MAGIC && bytes[3] == 3
-}
-
-/// Returns the length of a frame without the messages at the end of a data frame: the part that the ring evaluates.
-/// Uses no memory. All other bytes count in full.
-pub(crate) fn length_without_messages(bytes: &[u8]) -> usize {
-    /// Total length of the chunks in a list.
-    struct ChunkTotal(u64);
-
-    impl<'de> Deserialize<'de> for ChunkTotal {
-        fn deserialize<D: Deserializer<'de>>(from: D) -> Result<ChunkTotal, D::Error> {
-            struct Sum;
-            impl<'de> Visitor<'de> for Sum {
-                type Value = ChunkTotal;
-                fn expecting(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-                    to.write_str("a list of chunks")
-                }
-                fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<ChunkTotal, A::Error> {
-                    let mut sum = 0;
-                    while let Some(chunk) = list.next_element::<Chunk>()? {
-                        sum += u64::from(chunk.len);
-                    }
-                    Ok(ChunkTotal(sum))
-                }
-            }
-            from.deserialize_seq(Sum)
-        }
-    }
-
-    let is_data = bytes.len() >= ENVELOPE && bytes[..2] == MAGIC && bytes[3] == 4;
-    if !is_data {
-        return bytes.len();
-    }
-    match codec::decode_prefix::<(u64, u64, Rank, ChunkTotal)>(&bytes[ENVELOPE..], MAX_BODY) {
-        Ok(((_, _, _, ChunkTotal(sum)), used)) if (ENVELOPE + used) as u64 + sum == bytes.len() as u64 => {
-            ENVELOPE + used
-        }
-        _ => bytes.len(),
-    }
 }
 
 /// Starts a frame in a buffer with the given capacity. [`finish_frame`] fills in the length.

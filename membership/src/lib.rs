@@ -6,7 +6,6 @@ mod fragment;
 #[doc(hidden)]
 pub mod frame;
 mod quorum;
-mod record;
 mod ring;
 mod statistics;
 mod term;
@@ -15,10 +14,6 @@ mod view;
 
 pub use quorum::{
     ArbiterReplies, ArbiterVotes, Electorate, PendingVoters, Quorum, QuorumFacts, Tally, VoterRoll, compute_quorum,
-};
-pub use record::{
-    DEFAULT_RECORD_LIMIT, RecordError, RecordOrigin, Recorder, Recording, Replay, ReplayedStep, Timeline,
-    TimelineDetail,
 };
 pub use ring::{
     Configuration, Delivery, DerivedTime, Input, MAX_MESSAGE, Notice, Output, Reconfiguration, Ring, RingOptions,

@@ -116,8 +116,6 @@ pub struct StatisticsCollector {
     measured: Option<(u64, Instant)>,
     /// Set when the token is lost. A view change without lost members clears it.
     token_lost: bool,
-    /// Description of the last view change if its cause was a loss. Cleared when it is read.
-    unwanted: Option<String>,
     /// Time of each entry in `insight.changes`.
     times: VecDeque<Instant>,
     view: Option<View>,
@@ -146,7 +144,6 @@ impl StatisticsCollector {
             back: 0,
             measured: None,
             token_lost: false,
-            unwanted: None,
             times: VecDeque::new(),
             view: None,
             visited: None,
@@ -200,11 +197,6 @@ impl StatisticsCollector {
             }
             _ => {}
         }
-    }
-
-    /// Returns the description of the last view change if its cause was a loss, and only once.
-    pub fn take_loss_description(&mut self) -> Option<String> {
-        self.unwanted.take()
     }
 
     fn peer(&mut self, name: &NodeId) -> &mut PeerStatistics {
@@ -271,9 +263,6 @@ impl StatisticsCollector {
             self.peer(name).losses += 1;
         }
         let unwanted = !missed.is_empty() || std::mem::take(&mut self.token_lost);
-        if unwanted {
-            self.unwanted = Some(describe_loss(view, &missed, &self.reasons));
-        }
         let began = self.began.take().unwrap_or(now);
         let change = ViewChange {
             ring: view.ring.number,
@@ -315,12 +304,6 @@ impl StatisticsCollector {
     }
 }
 
-fn describe_loss(view: &View, missed: &[&NodeId], reasons: &[String]) -> String {
-    let names: Vec<&str> = missed.iter().map(|name| name.as_str()).collect();
-    let without = if names.is_empty() { String::new() } else { format!(" without {}", names.join(", ")) };
-    format!("view {}{without}: {}", view.ring, reasons.join("; "))
-}
-
 #[cfg(test)]
 #[allow(clippy::disallowed_methods)] // tests need a start time
 mod tests {
@@ -358,11 +341,6 @@ mod tests {
         assert_eq!(change.lost, [node("gamma")]);
         assert_eq!(change.reasons, ["nothing received from gamma", "requested by beta"]);
         assert!(change.unwanted && !insight.changes[0].unwanted);
-        let text = "view 2/alpha without gamma: nothing received from gamma; requested by beta";
-        assert_eq!(
-            (collector.take_loss_description().as_deref(), collector.take_loss_description()),
-            (Some(text), None)
-        );
         let gamma = insight.peers[&node("gamma")];
         assert_eq!((gamma.warnings, gamma.losses, gamma.longest_silence_us), (1, 1, 1_000_000));
     }
@@ -375,7 +353,7 @@ mod tests {
         collector.record_output(start, &view(2, &["alpha"]));
         let beta = collector.statistics(start).peers[&node("beta")];
         assert_eq!((beta.losses, beta.departures), (0, 1));
-        assert_eq!(collector.take_loss_description(), None);
+        assert!(!collector.statistics(start).changes[1].unwanted);
     }
 
     #[test]

@@ -216,7 +216,7 @@ fn untimed_tests() -> Vec<Test> {
         ("conventions: on a host", Needs::Long(page::FILES), conventions::on_host),
         ("operator: every command", Needs::Time, operator::commands),
         ("operator: a sandbox next to a daemon", Needs::Root(&[]), operator::sandbox_next_to_daemon),
-        ("ring: status, recording and replay", Needs::Time, ring::seen_and_replayed),
+        ("ring: status", Needs::Time, ring::status),
         (
             "records: outlast their node",
             Needs::Root(interfaces::records::FILES),

@@ -5,7 +5,6 @@
 //! | `frame` | a frame of the ring | a peer |
 //! | `codec` | values of many types | a peer |
 //! | `ring` | a sequence of frames, sent to a ring that has a view | a peer |
-//! | `record` | a recording of a ring, which is also replayed | any node, perhaps of another cluster |
 //! | `hello` | the first message on a connection | a peer |
 //! | `message` | messages of the cluster manager on the ring | a peer |
 //! | `arbiter` | messages between nodes and the arbiter | a node; the arbiter |
@@ -26,7 +25,6 @@
 //! Data that arrives before a peer is authenticated (UDP datagrams, TLS) is read by quinn-proto and rustls, which are
 //! fuzzed in their own projects. The daemon's local file is read by the `toml` crate into plain fields.
 
-mod record;
 mod ring;
 mod text;
 mod wire;
@@ -89,7 +87,6 @@ const TEXT: Target = Target { longest: 8 * KIB, memory: (256 * KIB, 256), time: 
 pub fn all() -> Vec<Target> {
     let mut all = wire::targets();
     all.push(ring::target());
-    all.push(record::target());
     all.extend(text::targets());
     all
 }

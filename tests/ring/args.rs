@@ -1,7 +1,6 @@
 //! Command line of the ring simulation.
 
 use rings::world::Detail;
-use std::path::PathBuf;
 
 /// Parsed command line.
 #[derive(Debug, Default, clap::Parser)]
@@ -31,12 +30,6 @@ pub struct Arguments {
     /// Search small rings exhaustively, by this number of steps deeper than usual.
     #[arg(long)]
     pub explore: Option<usize>,
-    /// Directory for recordings of all rings of the single seed.
-    #[arg(long)]
-    pub record: Option<PathBuf>,
-    /// Recording to replay.
-    #[arg(long)]
-    pub replay: Option<PathBuf>,
     /// Print how times grow with the number of nodes.
     #[arg(long)]
     pub sizes: bool,

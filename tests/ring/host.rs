@@ -2,7 +2,7 @@
 
 use crate::checks::DaemonId;
 use config::NodeId;
-use membership::{Incarnation, Reconfiguration, Recorder, Ring};
+use membership::{Incarnation, Reconfiguration, Ring};
 
 /// Host of one node.
 pub struct Host {
@@ -10,8 +10,6 @@ pub struct Host {
     pub name: NodeId,
     /// Ring of the daemon; `None` while the daemon does not run.
     pub ring: Option<Ring>,
-    /// Recorder of the ring, in some simulations.
-    pub recorder: Option<Recorder>,
     /// Incarnation of the current or the last daemon.
     pub incarnation: Incarnation,
     /// Options of the ring, also for its next start.
@@ -48,7 +46,6 @@ impl Host {
         Host {
             name,
             ring: None,
-            recorder: None,
             incarnation: Incarnation(0),
             options,
             floor: 0,
@@ -70,11 +67,10 @@ impl Host {
         (self.stepped, self.woke) = (now, now);
     }
 
-    /// Stops the daemon and returns its recorder.
-    pub fn stop_daemon(&mut self) -> Option<Recorder> {
+    /// Stops the daemon.
+    pub fn stop_daemon(&mut self) {
         self.ring = None;
         self.disk.pending = None;
-        self.recorder.take()
     }
 
     /// Returns the node's name and the daemon's incarnation.

@@ -4,7 +4,6 @@
 #![expect(clippy::print_stdout, clippy::disallowed_methods, reason = "a replay reads a file and prints its steps")]
 
 pub mod checks;
-pub mod flight;
 mod host;
 pub mod network;
 #[cfg(test)]

@@ -5,8 +5,7 @@
 //! ```text
 //! rings [FILTER]                            run the tests
 //! rings --seeds N [--first S] [--nodes K]   N seeds from S, or from a new one (--stop: stop after the first failure)
-//! rings --seed X [--nodes K] [--trace | --frames] [--record DIRECTORY]
-//! rings --replay FILE [--frames]            replay the recording of a ring
+//! rings --seed X [--nodes K] [--trace | --frames]
 //! rings --explore N                         search small rings exhaustively, N steps deeper than usual
 //! rings --sizes                             print how times grow with the number of nodes
 //! ```
@@ -21,7 +20,6 @@ mod play;
 mod sizes;
 
 use args::Arguments;
-use rings::flight;
 use std::process::ExitCode;
 use std::time::{Instant, SystemTime};
 use test_depth::Depth;
@@ -34,7 +32,7 @@ const FIXED_SEEDS: [u64; 2] = [200, 1_800];
 const NEW_SEEDS: u64 = 200;
 
 /// Options that select something else than the tests.
-const MODES: [&str; 6] = ["--seed", "--seeds", "--first", "--replay", "--explore", "--sizes"];
+const MODES: [&str; 5] = ["--seed", "--seeds", "--first", "--explore", "--sizes"];
 
 fn main() -> ExitCode {
     // A panic is reported as a violation, with its seed.
@@ -44,7 +42,6 @@ fn main() -> ExitCode {
     }
     let arguments: Arguments = clap::Parser::parse();
     let good = match &arguments {
-        Arguments { replay: Some(file), .. } => flight::replay_file(file, arguments.frames),
         Arguments { sizes: true, .. } => sizes::print_table(Instant::now()),
         Arguments { explore: Some(deeper), .. } => explore::search_all(*deeper, Instant::now()),
         Arguments { seed: Some(seed), .. } => play::run_seed(*seed, &arguments),

@@ -83,8 +83,7 @@ impl Plan {
         } else {
             self.run_faults()?
         }
-        self.check_recovery()?;
-        self.world.flights.check_replays(self.world.recorders())
+        self.check_recovery()
     }
 
     fn run_faults(&mut self) -> Result<(), Violation> {

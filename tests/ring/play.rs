@@ -2,9 +2,7 @@
 
 use crate::args::Arguments;
 use crate::plan::{Plan, SeedOutcome};
-use membership::DEFAULT_RECORD_LIMIT;
 use rings::checks::Violation;
-use rings::flight;
 use rings::world::Detail;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -44,9 +42,6 @@ fn describe(seed: u64, outcome: &SeedOutcome) -> String {
 /// Simulates one seed. A panic of a ring is reported as a violation of the rule `panic`.
 fn simulate_seed(seed: u64, arguments: &Arguments, detail: Detail, lines: usize) -> (SeedOutcome, Vec<String>) {
     let mut plan = Plan::new(seed, arguments.nodes, Instant::now(), detail, lines);
-    if arguments.record.is_some() {
-        plan.world.flights.limit = Some(DEFAULT_RECORD_LIMIT);
-    }
     let played = catch_unwind(AssertUnwindSafe(|| plan.run_scenario()));
     let violation = match played {
         Ok(played) => played.err(),
@@ -56,12 +51,6 @@ fn simulate_seed(seed: u64, arguments: &Arguments, detail: Detail, lines: usize)
             Some(Violation { rule: "panic", text: text.unwrap_or_default() })
         }
     };
-    if let Some(directory) = arguments.record.as_ref().filter(|_| arguments.seed.is_some()) {
-        match flight::write_files(directory, plan.world.recorders()) {
-            Ok(files) => files.iter().for_each(|file| println!("rings: wrote {}", file.display())),
-            Err(error) => println!("rings: cannot write recordings to {}: {error}", directory.display()),
-        }
-    }
     (plan.outcome(violation), plan.world.lines().map(str::to_owned).collect())
 }
 

@@ -4,14 +4,13 @@
 //! Times are in microseconds. All random numbers depend on the seed, so a seed always gives the same result.
 
 use crate::checks::{Checks, MessageId, Violation, own_gaps_blame_nobody};
-use crate::flight::Recordings;
 use crate::host::Host;
 use crate::network::Network;
 use bytes::Bytes;
 use config::NodeId;
 use fastrand::Rng;
 use membership::frame::Frame;
-use membership::{Delivery, Incarnation, Input, Notice, Output, Reconfiguration, Recorder, Ring, RingOptions, View};
+use membership::{Delivery, Incarnation, Input, Notice, Output, Reconfiguration, Ring, RingOptions, View};
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 use std::time::{Duration, Instant};
@@ -51,8 +50,6 @@ pub struct World {
     pub rng: Rng,
     /// Number of ring steps so far.
     pub steps: u64,
-    /// Recordings of the rings.
-    pub flights: Recordings,
     /// Number of frames sent so far.
     pub frames: u64,
     start_time: Instant,
@@ -128,7 +125,6 @@ impl World {
             hosts: names.into_iter().map(|name| Host::new(name, options.clone())).collect(),
             rng: Rng::with_seed(seed),
             steps: 0,
-            flights: Recordings::for_seed(seed),
             frames: 0,
             start_time,
             notices: Vec::new(),
@@ -171,7 +167,6 @@ impl World {
             seed,
         };
         let ring = Ring::new(options, self.start_time + Duration::from_micros(self.now));
-        host.recorder = self.flights.limit.map(|limit| Recorder::new(&ring, limit));
         host.start_daemon(ring, incarnation, self.now);
         self.add_host_line(at, || format!("starts as {incarnation}"));
         self.step(at, Input::Wake)?;
@@ -196,7 +191,7 @@ impl World {
     /// Crashes a daemon. If `noticed` is set, its peers are notified that the link is down.
     pub fn crash(&mut self, at: usize, noticed: bool) {
         self.add_host_line(at, || "crashes".to_owned());
-        self.stop_daemon(at);
+        self.hosts[at].stop_daemon();
         for other in self.running_hosts() {
             if noticed && self.network.is_open(at, other) {
                 let name = self.hosts[at].name.clone();
@@ -209,15 +204,8 @@ impl World {
     pub fn leave(&mut self, at: usize) -> Result<(), Violation> {
         self.add_host_line(at, || "leaves".to_owned());
         self.step(at, Input::Leave)?;
-        self.stop_daemon(at);
+        self.hosts[at].stop_daemon();
         Ok(())
-    }
-
-    fn stop_daemon(&mut self, at: usize) {
-        let host = &mut self.hosts[at];
-        if let Some(recorder) = host.stop_daemon() {
-            self.flights.add_ended(&host.name, recorder);
-        }
     }
 
     /// Pauses a host for `time`. Frames to it wait in its socket. A longer pause in progress is not shortened.
@@ -341,10 +329,7 @@ impl World {
         let host = &mut self.hosts[at];
         let Some(ring) = host.ring.as_mut() else { return Ok(()) };
         self.steps += 1;
-        let outputs = match &mut host.recorder {
-            Some(recorder) => recorder.step(ring, now, input),
-            None => ring.step(now, input),
-        };
+        let outputs = ring.step(now, input);
         let wake = ring.deadline();
         host.start_step(self.now, micros(host.options.token) / 2);
         if !leaves && wake.is_none_or(|wake| wake <= now) {
@@ -447,11 +432,6 @@ impl World {
     }
 
     // ---- state ----
-
-    /// Returns the recorders of all running rings.
-    pub fn recorders(&self) -> impl Iterator<Item = (&NodeId, &Recorder)> {
-        self.hosts.iter().filter_map(|host| Some((&host.name, host.recorder.as_ref()?)))
-    }
 
     /// Returns `true` if exactly the running nodes are in one view, all of them in the Operate phase.
     pub fn is_one_view(&self) -> bool {

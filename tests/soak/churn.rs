@@ -19,7 +19,7 @@ const RESTARTED: usize = 0;
 const TOKEN: Duration = Duration::from_millis(300);
 /// Timeout for each new view.
 const TIME_LIMIT: Duration = Duration::from_secs(20);
-/// Number of views until all buffers have their final size. The flight recorders take the longest.
+/// Number of views until all buffers have their final size.
 const WARM_UP_VIEWS: u64 = 5000;
 /// Number of views between two lines of the report.
 const REPORT_INTERVAL: u64 = 1000;

@@ -8,7 +8,7 @@ use crate::failure::{Exit, Failure};
 use crate::render::time::wall_ms;
 use crate::report::{AUDIT_FILE, DECISIONS_FILE, EVENTS_FILE, REPLY_FILES, Secrets, decision_file};
 use api::audit::AuditRecord;
-use api::control::{ControlRequest, ControlResponse};
+use api::control::ControlResponse;
 use api::query::{Decision, LogQuery, Period};
 use jiff::Timestamp;
 use serde::Serialize;
@@ -61,8 +61,6 @@ struct ReportData {
     secrets: Secrets,
     /// Texts from which secrets must be removed.
     texts: Vec<(String, String)>,
-    /// Recordings of the ring, without the content of messages.
-    recordings: Files,
     /// Missing data, with the reasons.
     missing: Vec<String>,
 }
@@ -76,9 +74,8 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         Err(failure) => return Err(failure),
     };
     gathered.texts.push(("about.txt".to_owned(), describe_system(&gathered.node)));
-    let ReportData { node, secrets, texts, recordings, missing } = gathered;
+    let ReportData { node, secrets, texts, missing } = gathered;
     let mut files: Files = texts.into_iter().map(|(name, text)| (name, secrets.remove(&text).into_bytes())).collect();
-    files.extend(recordings);
     if !missing.is_empty() {
         files.push(("missing.txt".to_owned(), (missing.join("\n") + "\n").into_bytes()));
     }
@@ -117,12 +114,6 @@ fn collect_from_daemon(client: &mut Client, period: Period) -> Result<ReportData
         gathered.add(name, json_line(&response));
     }
     gathered.add(EVENTS_FILE, client.stored_events()?.iter().map(json_line).collect());
-    match client.request(&ControlRequest::RecordRing, LARGE_REPLY_TIMEOUT)? {
-        ControlResponse::Recorded { file } => {
-            gathered.add_recordings(Path::new(&file).parent().unwrap_or(Path::new(".")))
-        }
-        other => gathered.missing.push(format!("recordings of the ring: {}", Failure::unexpected(&other))),
-    }
     if let Err(failure) = gathered.add_logs(client, period).and_then(|()| gathered.add_records(client, period)) {
         gathered.missing.push(format!("further logs, requests and decisions: {failure}"));
     }
@@ -159,7 +150,6 @@ fn collect_from_disk(state: &Path, period: Period, silence: &Failure) -> Result<
         Ok(log) => gathered.add(&format!("{}.log", gathered.node), log),
         Err(error) => gathered.missing.push(format!("the log of pacelined: {error}")),
     }
-    gathered.add_recordings(&state.join("ring-records"));
     Ok(gathered)
 }
 
@@ -219,24 +209,6 @@ impl ReportData {
         self.add(name, json_line(list));
         self.missing.extend(list.silent.values().map(|why| format!("a part of {name}: {why}")));
         self.missing.extend(list.is_cut.then(|| format!("{name} before its last {OTHER_LINES} entries")));
-    }
-
-    /// Adds the recordings of the ring: the present one, and those saved after losses.
-    fn add_recordings(&mut self, directory: &Path) {
-        let read = || -> io::Result<Files> {
-            let mut files = Files::new();
-            for entry in fs::read_dir(directory)? {
-                let path = entry?.path();
-                if let Some(name) = path.file_name().filter(|_| path.extension().is_some_and(|it| it == "record")) {
-                    files.push((name.to_string_lossy().into_owned(), fs::read(&path)?));
-                }
-            }
-            Ok(files)
-        };
-        match read() {
-            Ok(files) => self.recordings = files,
-            Err(error) => self.missing.push(format!("recordings of the ring, {}: {error}", directory.display())),
-        }
     }
 }
 

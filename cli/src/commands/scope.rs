@@ -31,7 +31,6 @@ const SCOPES: [(Scope, &[&str]); 4] = [
             "config import",
             "fencing disk",
             "generate",
-            "ring replay",
             "sandbox",
             "validate",
         ],
@@ -142,8 +141,7 @@ mod tests {
         (
             READS,
             "status, show, list, config, health, doctor, metrics, validate, check, simulate, explain, graph, \
-             describe, failures, relations, history, events, incident, log, diff, ring record, ring replay, logs, \
-             audit, decisions",
+             describe, failures, relations, history, events, incident, log, diff, logs, audit, decisions",
         ),
         (
             CHANGES,

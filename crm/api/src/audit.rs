@@ -159,11 +159,7 @@ impl ControlRequest {
         use ControlRequest as R;
         let text = match self {
             _ if self.required_right() == Right::Read => return None,
-            R::DryRun { .. }
-            | R::Upgrade { dry_run: true }
-            | R::CheckHosts { .. }
-            | R::RecordRing
-            | R::Query { .. } => return None,
+            R::DryRun { .. } | R::Upgrade { dry_run: true } | R::CheckHosts { .. } | R::Query { .. } => return None,
             // Agents repeat these in each monitor.
             R::SetAttribute { .. }
             | R::SetPrivateAttribute { .. }

@@ -99,9 +99,6 @@ pub enum ControlRequest {
     /// Returns the state of this node's ring and links.
     #[schemars(extend("get" = "ring"))]
     Ring,
-    /// Writes the recent activity of this node's ring to a file.
-    #[schemars(extend("post" = "recorded"))]
-    RecordRing,
     /// Returns open fencing requests and the fencing history.
     #[schemars(extend("get" = "fencing"))]
     Fencing,
@@ -487,11 +484,6 @@ pub enum ControlResponse {
     },
     /// Response to [`ControlRequest::Ring`].
     Ring(Box<RingReport>),
-    /// Response to [`ControlRequest::RecordRing`].
-    Recorded {
-        /// Path of the file on the node that received the request.
-        file: String,
-    },
     /// Response to [`ControlRequest::Fencing`].
     Fencing {
         /// Requests that are not completed yet.

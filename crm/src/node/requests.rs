@@ -24,7 +24,6 @@ impl Node {
             }
             ControlRequest::Quorum => queries::quorum_response(member).map(Some),
             ControlRequest::Ring
-            | ControlRequest::RecordRing
             | ControlRequest::Keys
             | ControlRequest::ChangeKeys { .. }
             | ControlRequest::EndAgent { .. }

@@ -6,7 +6,6 @@
 
 mod address;
 mod event;
-mod flight;
 #[doc(hidden)]
 pub mod fuzzing;
 mod identity;

@@ -3,7 +3,6 @@
 //! The ring thread never waits for the lock: the thread that holds it may have a lower priority and be off the CPU.
 
 use crate::event::RingThreadStatus;
-use crate::flight::RecordingCallback;
 use crate::identity::Identity;
 use crate::link::LinkChange;
 use bytes::Bytes;
@@ -59,8 +58,6 @@ pub(crate) enum Note {
     Introduce(Vec<NodeId>, Bytes),
     /// Replace the answers to the introductions of removed nodes.
     Dismissals(std::collections::BTreeMap<NodeId, String>),
-    /// Save a recording of the ring's recent activity.
-    Record(RecordingCallback),
     /// Replace this node's keys and certificates.
     Renew(Box<Identity>),
     /// Report the status of the ring thread.

@@ -15,7 +15,6 @@ mod own_sockets;
 
 use crate::address::{self, NodeAddress};
 use crate::event::{RingEvent, RingThreadStatus};
-use crate::flight::FlightRecorder;
 use crate::identity::Identity;
 use crate::link::{LinkChange, LinkOptions, Links, Socket};
 use crate::mailbox::{Mailbox, MulticastError, Note};
@@ -69,7 +68,7 @@ pub struct RingThreadOptions {
     pub identity: Identity,
     /// Sockets that the ring uses.
     pub bind: SocketSource,
-    /// Directory for the ring number and for recordings.
+    /// Directory for the ring number.
     pub state_dir: PathBuf,
     /// Ring number of the last quorate view that this node knows, or 0. Replaces a lost ring number.
     pub last_view: u64,
@@ -235,10 +234,8 @@ impl RingThread {
         );
         let known = (settings.token, settings.accelerated_window, options.settings.nodes.into_keys().collect());
         let collector = StatisticsCollector::new(me.clone());
-        let flight = FlightRecorder::new(&ring, me, &options.state_dir, Arc::clone(&mailbox))?;
         let keeper = ring_number::start_writer(options.state_dir, Arc::clone(&mailbox))?;
-        let main_loop =
-            MainLoop::new((ring, flight, collector), links, local, Arc::clone(&mailbox), keeper, known, on_event);
+        let main_loop = MainLoop::new((ring, collector), links, local, Arc::clone(&mailbox), keeper, known, on_event);
         let realtime = options.realtime;
         let thread = thread::Builder::new().name("ring".to_owned()).spawn(move || main_loop.run(realtime))?;
         Ok(RingHandle { mailbox, address: local, thread: Some(thread), me: options.me, seats, era: 0, settings })
@@ -360,12 +357,6 @@ impl RingHandle {
     /// `None` while the members are forming a ring. `answer` must return immediately.
     pub fn request_pulse(&self, answer: impl FnOnce(Option<RingId>) + Send + 'static) {
         self.mailbox.post(Note::Pulse(Box::new(answer)));
-    }
-
-    /// Saves a recording of the ring's recent activity. `answer` receives its path or the error. It is called on
-    /// another thread and must return immediately. It is dropped if the ring thread has ended.
-    pub fn request_recording(&self, answer: impl FnOnce(Result<PathBuf, String>) + Send + 'static) {
-        self.mailbox.post(Note::Record(Box::new(answer)));
     }
 
     /// Returns the address that the first socket is bound to.

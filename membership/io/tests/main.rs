@@ -9,9 +9,9 @@ mod change;
 mod cluster;
 
 use bytes::Bytes;
-use cluster::{DETECTION_LIMIT, Member, TIME_LIMIT, TOKEN, TestCluster, node};
+use cluster::{DETECTION_LIMIT, Member, TOKEN, TestCluster, node};
 use config::NodeId;
-use membership::{Incarnation, Notice, Output, Recording, Replay, ReplayedStep, VERSIONS, Versions, View};
+use membership::{Incarnation, Notice, VERSIONS, Versions, View};
 use membership_io::{Authority, LinkEvent, RingEvent, RingThreadOptions, SocketSource};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{SocketAddr, UdpSocket};
@@ -76,34 +76,6 @@ fn a_killed_node_is_missed_after_a_token_and_comes_back() {
     members[2].multicast("back".to_owned());
     for member in &mut members {
         assert_eq!(member.wait_for_delivery().payload, "back");
-    }
-}
-
-#[test]
-fn a_lost_member_leaves_a_recording_that_plays_again() {
-    let bed = TestCluster::new(&["alpha", "beta", "gamma"]);
-    let mut members = bed.start_all();
-    for round in 0..50 {
-        members[usize::from(round % 2 == 0)].multicast(format!("a secret of round {round}"));
-    }
-    (0..50).for_each(|_| drop(members[0].wait_for_delivery()));
-    members[2].kill();
-    members[0].wait_for_view(2);
-    // The same thread writes both recordings, so the automatic one is complete when this one is.
-    let (text, hear) = mpsc::channel();
-    members[0].handle.as_ref().unwrap().request_recording(move |stored| text.send(stored).unwrap());
-    let asked = hear.recv_timeout(TIME_LIMIT).unwrap().unwrap();
-    let unasked = asked.with_file_name("0001.record");
-    for (path, reason) in [(&unasked, "without gamma"), (&asked, "requested")] {
-        let bytes = std::fs::read(path).unwrap();
-        assert!(!bytes.windows(8).any(|part| part == b"a secret"), "the recording contains no messages");
-        let recording = Recording::decode(&bytes).unwrap();
-        assert!(recording.about.reason.contains(reason), "{}", recording.about.reason);
-        let steps: Vec<ReplayedStep> = Replay::new(&recording).unwrap().map(|step| step.unwrap()).collect();
-        let different = steps.iter().find(|step| !step.same);
-        assert!(steps.len() > 40 && different.is_none(), "{} steps; {different:?}", steps.len());
-        let views = steps.iter().flat_map(|step| &step.outputs).filter(|output| matches!(output, Output::View(_)));
-        assert!(views.count() >= 2, "with and without gamma");
     }
 }
 

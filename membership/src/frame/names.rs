@@ -21,7 +21,7 @@ impl EncodedNames {
 }
 
 /// Nodes that a peer listed last.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct DecodedNames {
     nodes: BTreeSet<NodeId>,
     /// Encoded form of `nodes`. Empty if they were not read from a frame.

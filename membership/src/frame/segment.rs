@@ -54,12 +54,12 @@ fn split_into_segments(frame: Bytes, limit: usize) -> impl Iterator<Item = Bytes
 }
 
 /// Incomplete frames of one peer.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct SegmentAssembly {
     open: VecDeque<IncompleteFrame>,
 }
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 struct IncompleteFrame {
     whole: u64,
     bytes: usize,

@@ -14,10 +14,9 @@ use super::ring_time::Moment;
 use crate::frame::{self, CandidateStatus, CommitMember, Frame, PacketReport};
 use crate::view::Incarnation;
 use config::NodeId;
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) struct Commit {
     past: Option<PreviousView>,
     ring: u64,

@@ -5,7 +5,6 @@ use super::log::{Log, WINDOW};
 use super::numbers::RingNumbers;
 use super::peer::{FrameNews, Peer};
 use super::ring_time::Moment;
-use super::rng_state;
 use super::timers::Timers;
 use crate::fragment::Outbox;
 use crate::frame::{
@@ -15,7 +14,6 @@ use crate::frame::{
 use crate::view::{Incarnation, View};
 use bytes::Bytes;
 use config::NodeId;
-use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::time::Duration;
@@ -29,7 +27,7 @@ const PEER_TOKEN_LIMITS: (Duration, Duration) = (Duration::from_millis(50), Dura
 /// Number of copies of a goodbye. The sender stops afterwards, so it cannot repeat a lost one.
 const GOODBYE_COPIES: usize = 3;
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) struct Core {
     pub(crate) me: NodeId,
     pub(crate) incarnation: Incarnation,
@@ -52,7 +50,6 @@ pub(crate) struct Core {
     pub(crate) now: Moment,
     /// `true` until this incarnation installs its first view.
     pub(crate) fresh: bool,
-    #[serde(with = "rng_state")]
     rng: fastrand::Rng,
     serial: u64,
     /// Time of the last Join sent to all peers.
@@ -63,9 +60,7 @@ pub(crate) struct Core {
     last_beat: Option<Moment>,
     /// `true` if the next heartbeat is sent along with an idle token.
     along: bool,
-    #[serde(skip)]
     status: RingStatus,
-    #[serde(skip)]
     outputs: Vec<Output>,
 }
 

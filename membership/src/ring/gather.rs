@@ -29,7 +29,6 @@ use crate::frame::{self, Candidate, CandidateStatus, Data, EncodedNames, Frame, 
 use crate::view::{Incarnation, RingId};
 use bytes::Bytes;
 use config::NodeId;
-use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -37,7 +36,7 @@ use std::time::Duration;
 const JOIN_BURST: [u32; 2] = [8, 3];
 
 /// Previous view of a node, kept until the next one is installed.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) struct PreviousView {
     pub(crate) log: Log,
     /// `true` if this node was paused past the token timeout, so the others may have ended the view without it.
@@ -55,7 +54,7 @@ impl PreviousView {
     }
 }
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) struct Gather {
     past: Option<PreviousView>,
     candidates: BTreeMap<NodeId, (Incarnation, CandidateStatus)>,
@@ -77,7 +76,7 @@ pub(crate) struct Gather {
 }
 
 /// Content of another candidate's last Join.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 struct Proposal {
     candidates: Vec<Candidate>,
     /// `true` if it lists the same living candidates as this node. `None` until the two are compared.

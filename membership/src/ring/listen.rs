@@ -11,9 +11,8 @@ use super::ring_time::Moment;
 use crate::frame::Frame;
 use crate::view::Incarnation;
 use config::NodeId;
-use serde::{Deserialize, Serialize};
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) struct Listen {
     past: Option<PreviousView>,
     /// Members of the last ring, or candidates of the last Gather phase.

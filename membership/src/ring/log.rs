@@ -6,7 +6,6 @@ use crate::frame::{Data, DataHeader, Rank, SeqRange};
 use crate::view::{Incarnation, RingId};
 use bytes::Bytes;
 use config::NodeId;
-use serde::{Deserialize, Serialize};
 use std::collections::{BTreeSet, VecDeque};
 
 /// Maximum number of packets from the oldest one that some member misses to the newest one.
@@ -14,8 +13,7 @@ pub(crate) const WINDOW: u64 = 4096;
 /// Maximum distance from the last packet before the first gap to a new packet. Higher numbers are invalid.
 const MAX_LEAD: u64 = 4 * WINDOW;
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(from = "StoredPacket", into = "StoredPacket")]
+#[derive(Clone, Debug)]
 struct Packet {
     sender: Rank,
     chunks: Vec<Chunk>,
@@ -24,36 +22,7 @@ struct Packet {
     frame: Bytes,
 }
 
-/// Serialized form of a packet, without the content of messages.
-#[derive(Serialize, Deserialize)]
-struct StoredPacket {
-    sender: Rank,
-    chunks: Vec<Chunk>,
-    /// Encoded frame up to its payload.
-    head: Bytes,
-    /// Length of the payload in bytes.
-    payload: u16,
-}
-
-impl From<Packet> for StoredPacket {
-    fn from(packet: Packet) -> StoredPacket {
-        let head = packet.frame.slice(..packet.frame.len() - packet.payload.len());
-        let payload = u16::try_from(packet.payload.len()).expect("a payload is shorter than 64 KiB");
-        StoredPacket { sender: packet.sender, chunks: packet.chunks, head, payload }
-    }
-}
-
-impl From<StoredPacket> for Packet {
-    fn from(written: StoredPacket) -> Packet {
-        let StoredPacket { sender, chunks, head, payload } = written;
-        let mut frame = head.to_vec();
-        frame.resize(head.len() + usize::from(payload), 0);
-        let frame = Bytes::from(frame);
-        Packet { sender, chunks, payload: frame.slice(head.len()..), frame }
-    }
-}
-
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) struct Log {
     pub(crate) id: RingId,
     /// Members, sorted by name. The rank of a member is its index.

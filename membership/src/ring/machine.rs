@@ -1,5 +1,4 @@
-//! The state machine behind [`Ring`](super::Ring): the current phase, and the state that outlives it. All times count
-//! from its start, so that the state can be saved and resumed elsewhere (`record.rs`).
+//! [`Ring`]: the current phase, and the state that outlives it.
 
 use super::core::Core;
 use super::interface::{Input, Notice, Output, RingOptions, RingStatus};
@@ -9,20 +8,21 @@ use super::{commit, gather, listen, operate, recover};
 use crate::frame::{Frame, Join};
 use bytes::Bytes;
 use config::NodeId;
-use serde::{Deserialize, Serialize};
 use std::mem;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-/// The ring protocol on one node, without a clock.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct RingMachine {
-    pub(crate) core: Core,
-    pub(crate) phase: Phase,
+/// The ring protocol on one node.
+#[derive(Clone, Debug)]
+pub struct Ring {
+    core: Core,
+    phase: Phase,
     /// Deadline of the next step, as determined by the last one.
     asked: Option<Moment>,
+    /// Start time. The ring's own times count from here.
+    start_time: Instant,
 }
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) enum Phase {
     Listen(listen::Listen),
     Gather(gather::Gather),
@@ -43,21 +43,23 @@ pub(crate) enum PhaseEvent {
     Tick,
 }
 
-impl RingMachine {
+impl Ring {
     /// Creates a ring. It starts to look for members at the first step.
-    pub(crate) fn new(options: RingOptions) -> RingMachine {
+    #[must_use]
+    pub fn new(options: RingOptions, now: Instant) -> Ring {
         let core = Core::new(options);
         let phase = Phase::Gather(gather::Gather::first(&core));
-        let mut machine = RingMachine { core, phase, asked: None };
-        machine.asked = machine.next_deadline();
-        machine
+        let mut ring = Ring { core, phase, asked: None, start_time: now };
+        ring.asked = ring.next_deadline();
+        ring
     }
 
     /// Processes one input and returns the resulting outputs, in order.
-    pub(crate) fn step(&mut self, now: Moment, input: Input) -> Vec<Output> {
+    pub fn step(&mut self, now: Instant, input: Input) -> Vec<Output> {
         if matches!(self.phase, Phase::Left) {
             return Vec::new();
         }
+        let now = Moment::after(now.saturating_duration_since(self.start_time));
         let asked = self.asked;
         if let Some(gap) = self.core.begin_step(now, asked) {
             self.handle_pause(gap);
@@ -105,9 +107,10 @@ impl RingMachine {
         self.core.take_outputs()
     }
 
-    /// Returns the latest time for the next step.
-    pub(crate) fn deadline(&self) -> Option<Moment> {
-        self.asked
+    /// Returns the deadline of the next step: call [`step`](Ring::step) with [`Input::Wake`] no later than this.
+    #[must_use]
+    pub fn deadline(&self) -> Option<Instant> {
+        self.asked.map(|at| self.start_time + at.elapsed())
     }
 
     fn next_deadline(&self) -> Option<Moment> {
@@ -123,13 +126,28 @@ impl RingMachine {
         Some(phase.min(self.core.heartbeat_deadline()))
     }
 
-    /// Returns `true` in the Operate phase.
-    pub(crate) fn is_operating(&self) -> bool {
+    /// Returns the number of messages that wait to be sent for the first time, as in [`Ring::status`].
+    #[must_use]
+    pub fn queued_messages(&self) -> usize {
+        self.core.outbox.len()
+    }
+
+    /// Returns `true` if the send queue has room for a message of `len` bytes. Otherwise [`Input::Multicast`]
+    /// rejects the message with [`Notice::Refused`]. Try again after deliveries of this node's own messages.
+    #[must_use]
+    pub fn can_accept(&self, len: usize) -> bool {
+        self.core.outbox.has_room(len)
+    }
+
+    /// Returns `true` in the Operate phase: the last view is active, and no member of it is known to be lost.
+    #[must_use]
+    pub fn is_operating(&self) -> bool {
         matches!(self.phase, Phase::Operate(_))
     }
 
     /// Returns the current phase and the counters of the ring.
-    pub(crate) fn status(&self) -> RingStatus {
+    #[must_use]
+    pub fn status(&self) -> RingStatus {
         let phase = match &self.phase {
             Phase::Listen(_) => "listen",
             Phase::Gather(_) => "gather",

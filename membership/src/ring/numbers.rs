@@ -2,7 +2,6 @@
 //! blocks, so that no disk write delays the next view after a loss.
 
 use super::interface::Output;
-use serde::{Deserialize, Serialize};
 
 /// Size of a block of reserved numbers.
 const BLOCK_SIZE: u64 = 1024;
@@ -11,7 +10,7 @@ const BLOCK_SIZE: u64 = 1024;
 /// higher number is faulty, and this node must not follow it: other members would then refuse this node.
 const MAX_JUMP: u64 = 1 << 32;
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) struct RingNumbers {
     /// Highest ring number that an incarnation of this node may have used.
     used: u64,

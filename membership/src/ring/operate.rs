@@ -17,10 +17,9 @@ use super::token_visit::{HOLD_AFTER, Turn};
 use crate::frame::{CandidateStatus, Data, Frame, Join, Token, TokenRequest};
 use bytes::Bytes;
 use config::NodeId;
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) struct Operate {
     log: Log,
     turn: Turn,

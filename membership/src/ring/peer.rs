@@ -3,7 +3,6 @@
 use super::ring_time::Moment;
 use crate::frame::{DecodedNames, SegmentAssembly};
 use crate::view::Incarnation;
-use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::time::Duration;
 
@@ -16,7 +15,7 @@ const FRAMES_TO_REVIVE: u8 = 12;
 /// reported as ended. A single frame may be a late one of an earlier incarnation.
 const FRAMES_TO_ACCEPT: u8 = 2;
 
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Peer {
     /// Time of the last frame, or of the last restart of the silence timer.
     pub(crate) heard: Moment,

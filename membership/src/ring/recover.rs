@@ -18,7 +18,6 @@ use crate::frame::{self, Data, Frame, PacketReport};
 use crate::view::RingId;
 use bytes::Bytes;
 use config::NodeId;
-use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of packets sent in reply to one report.
@@ -26,7 +25,7 @@ const PACKETS_PER_REPLY: usize = 512;
 /// Number of recovered packets after which a member reports again what it still misses.
 const PACKETS_PER_REPORT: usize = 256;
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) struct Recover {
     past: Option<PreviousView>,
     /// Packets of the new ring.

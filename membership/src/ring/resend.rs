@@ -4,10 +4,9 @@ use super::core::Core;
 use super::ring_time::Moment;
 use bytes::Bytes;
 use config::NodeId;
-use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug)]
 pub(crate) struct Resend {
     to: NodeId,
     bytes: Bytes,

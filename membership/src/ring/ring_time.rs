@@ -1,12 +1,10 @@
-//! Time since the start of the ring. `ring.rs` converts instants to moments. All other code is independent of the
-//! clock, so the state of a ring can be saved and resumed elsewhere as if no time had passed.
+//! Time since the start of the ring. `machine.rs` converts instants to moments, whose sums never overflow.
 
-use serde::{Deserialize, Serialize};
 use std::ops::Add;
 use std::time::Duration;
 
 /// Nanoseconds since the start of the ring.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Moment(u64);
 
 fn nanos(time: Duration) -> u64 {

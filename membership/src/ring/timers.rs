@@ -6,7 +6,6 @@
 //!
 //! Exchanges between all nodes take longer in a large cluster, and so do the timeouts that depend on them.
 
-use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 /// Timeout or interval that follows from the token timeout and cannot be configured, for status output.
@@ -26,7 +25,7 @@ const SMALL_CLUSTER: u32 = 8;
 const LARGE_CLUSTER: u32 = 64;
 
 /// Timers of the ring.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) struct Timers {
     /// Silence after which a peer counts as lost, and time without a token after which the token does.
     pub(crate) token: Duration,

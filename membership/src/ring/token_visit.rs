@@ -4,7 +4,6 @@ use super::core::Core;
 use super::log::Log;
 use crate::frame::{Data, DataHeader, Rank, SeqRange, Token, encode_data};
 use bytes::Bytes;
-use serde::{Deserialize, Serialize};
 
 /// Maximum number of packets that a member sends per visit.
 const MAX_PER_VISIT: u32 = 128;
@@ -21,7 +20,7 @@ const MAX_REQUESTS: usize = 40;
 pub(crate) const HOLD_AFTER: u8 = 3;
 
 /// State that a member keeps between two visits of the token.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Turn {
     number: u64,
     idle: u8,

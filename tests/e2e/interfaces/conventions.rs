@@ -252,7 +252,6 @@ pub fn json() -> Result<(), String> {
             ("resource defaults", "", json!({})),
             ("constraint config beta", "/0/options/score", json!(50)),
             ("tag config --file draft", "/tags/all", json!(["web"])),
-            ("ring replay $(paceline ring record)", "/node", json!("alpha")),
             ("sandbox status", "/nodes/1/on", json!(true)),
         ] {
             let ended = sandbox.shell("alpha", &format!("paceline {line} --json"))?;

@@ -42,7 +42,7 @@ pub fn outlast_their_node() -> Result<(), String> {
         )?;
         cluster.wait_for_status("beta", "another DC", |status| status["dc"].as_str().is_some_and(|it| it != dc))?;
         println!("{list}{}", expect(cluster, "gamma", &replay(""), &["standby"])?);
-        let unpack = "paceline report --out all.tar.gz; tar -xzvOf all.tar.gz --exclude '*.record'";
+        let unpack = "paceline report --out all.tar.gz; tar -xzvOf all.tar.gz";
         expect(cluster, "beta", unpack, &["alpha.log", "gamma.log", "starts as a remote node"])?;
         expect(cluster, "beta", &replay("--from all.tar.gz"), &["standby"])?;
 

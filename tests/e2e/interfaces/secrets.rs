@@ -199,7 +199,6 @@ pub fn kept() -> Result<(), String> {
     if contains_password(forced.as_bytes()) || !forced.contains("params.password changed") {
         return Err(format!("the changed password is not reported, or is shown:\n{forced}"));
     }
-    output_or_error(&hosts, &["ring", "record"]);
     // The cluster state in a report contains the parameters of resources.
     check_report(&hosts, &file("more", text + RESOURCE)?)?;
 

@@ -167,7 +167,7 @@ fn use_secrets(hosts: &Hosts) -> Result<(), String> {
 
     run(&format!(
         "mkdir output; cd output; {export} >export; grep sealed export
-         paceline ring record; paceline report
+         paceline report
          paceline cluster backup backup.gz --ca ../bundle/ca --key key
          for archive in *gz; do tar -xf $archive; done
          for path in status config versions situation secrets fencing operations attributes stored-events; do

@@ -1,11 +1,10 @@
 //! Commands that show the state and the history of the ring, on real daemons.
 
-use crate::harness::sandbox::{NODES, Sandbox, service, with};
+use crate::harness::sandbox::{NODES, service, with};
 use crate::harness::watch;
 
-/// Tests the commands that show ring, links and votes. After a power cut they show the early warning and the reason,
-/// and a recording can be replayed.
-pub fn seen_and_replayed() -> Result<(), String> {
+/// Tests the commands that show ring, links and votes. After a power cut they show the early warning and the reason.
+pub fn status() -> Result<(), String> {
     with(&service("web", "prefer = { gamma = 10 }"), |sandbox| {
         let ask = |words: &[&str]| sandbox.run_on("alpha", words);
         let reported: serde_json::Value =
@@ -49,37 +48,8 @@ pub fn seen_and_replayed() -> Result<(), String> {
         if !sandbox.log("alpha").contains("WARN nothing received from gamma") {
             return Err(format!("the log does not warn of gamma:\n{}", sandbox.log("alpha")));
         }
-        replayed(sandbox, "alpha")?;
-        replayed(sandbox, "beta")?;
         sandbox.sandbox("start", "gamma")?;
         sandbox.wait_for_status("alpha", "gamma as a member again", |status| watch::is_online(status, "gamma"))?;
         sandbox.check_cluster(&NODES)
     })
-}
-
-/// Replays the automatic recording and one that was requested. Both contain the loss.
-fn replayed(sandbox: &Sandbox, node: &str) -> Result<(), String> {
-    let asked = sandbox.paceline(node, &["ring", "record"])?;
-    let asked = asked.trim();
-    let number = |path: &str| path.rsplit('/').next()?.strip_suffix(".record")?.parse::<u32>().ok();
-    let unasked = match number(asked) {
-        Some(number) if number > 1 => {
-            asked.replace(&format!("{number:04}.record"), &format!("{:04}.record", number - 1))
-        }
-        _ => return Err(format!("{node} has no automatic recording: {asked}")),
-    };
-    for (file, why) in [(unasked.as_str(), "without gamma"), (asked, "requested by an operator")] {
-        let reported = ["nothing received from gamma for", "-gamma", "without a difference", why];
-        sandbox.run_on(node, &["ring", "replay", file])?.expect_output(0, &reported)?;
-        // The last message may have been a heartbeat or a token.
-        sandbox
-            .run_on(node, &["ring", "replay", file, "--steps"])?
-            .expect_output(0, &[" from gamma: ", " to all: "])?;
-    }
-    let mut bytes = std::fs::read(asked).map_err(|error| error.to_string())?;
-    let last = bytes.len() - 1;
-    bytes[last] ^= 1;
-    let torn = format!("{asked}.torn");
-    std::fs::write(&torn, bytes).map_err(|error| error.to_string())?;
-    sandbox.run_on(node, &["ring", "replay", &torn])?.expect_output(1, &["the file is damaged"])
 }

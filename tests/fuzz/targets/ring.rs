@@ -129,13 +129,6 @@ pub(super) fn frames() -> Vec<Vec<u8>> {
     frames
 }
 
-/// Returns a ring in an established view, its time, and its next inputs.
-pub(super) fn inputs() -> (Ring, Instant, Vec<Input>) {
-    let EstablishedRing { ring, now, heard } = established_ring();
-    let input = |(from, bytes): &(usize, Bytes)| Input::Frame { from: node(*from), bytes: bytes.clone() };
-    (ring.clone(), *now, heard.iter().map(input).collect())
-}
-
 fn encode_record(what: u8, bytes: &[u8]) -> Vec<u8> {
     let len = u16::try_from(bytes.len()).expect("shorter than the frame limit");
     [&[what], len.to_le_bytes().as_slice(), bytes].concat()

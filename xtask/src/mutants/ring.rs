@@ -168,11 +168,4 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "",
     )
     .by("tests::situations::a_single_node_with_a_full_disk_invites_no_peer"),
-    mutant(
-        "a recording of the ring lacks the time of the next heartbeat",
-        "ring/core.rs",
-        "    next_beat: Moment,\n",
-        "    #[serde(skip)]\n    next_beat: Moment,\n",
-    )
-    .by("record::tests::a_recording_begins_in_the_middle_and_is_done_again_from_there"),
 ];

@@ -15,8 +15,6 @@ pub enum Right {
     Manage,
     /// Read the logs of services and daemons, which may contain personal data.
     Logs,
-    /// Write a recording of the ring.
-    Record,
     /// Change tickets, which can fence nodes or run a service at two sites.
     Tickets,
     /// Fence nodes, or confirm that they are off.
@@ -35,11 +33,10 @@ pub enum Right {
 
 impl Right {
     /// All rights, lowest role first.
-    pub const ALL: [Right; 11] = [
+    pub const ALL: [Right; 10] = [
         Right::Read,
         Right::Manage,
         Right::Logs,
-        Right::Record,
         Right::Tickets,
         Right::Fence,
         Right::ForceQuorum,
@@ -54,7 +51,7 @@ impl Right {
     pub fn role(self) -> AccessRole {
         match self {
             Right::Read => AccessRole::Viewer,
-            Right::Manage | Right::Logs | Right::Record => AccessRole::Operator,
+            Right::Manage | Right::Logs => AccessRole::Operator,
             Right::Tickets
             | Right::Fence
             | Right::ForceQuorum
@@ -74,7 +71,6 @@ impl Right {
                 "move, restart, enable and disable resources, run jobs, clean up failures, put nodes in standby or maintenance mode"
             }
             Right::Logs => "read the logs of services and daemons",
-            Right::Record => "record the ring",
             Right::Tickets => "grant, revoke, activate and suspend tickets",
             Right::Fence => "fence nodes, and confirm that they are off",
             Right::ForceQuorum => "force quorum",
@@ -126,7 +122,6 @@ impl ControlRequest {
             | ControlRequest::SuspendJob { .. }
             | ControlRequest::ResetJob { .. } => Right::Manage,
             ControlRequest::Query { query, .. } => query.required_right(),
-            ControlRequest::RecordRing => Right::Record,
             ControlRequest::RunAgent { .. }
             | ControlRequest::SetAttribute { .. }
             | ControlRequest::SetPrivateAttribute { .. }

@@ -36,7 +36,6 @@ enum ThreadState {
 
 pub(super) struct MainLoop {
     ring: Ring,
-    flight: FlightRecorder,
     links: Links,
     local: SocketAddr,
     mailbox: Arc<Mailbox>,
@@ -64,7 +63,7 @@ pub(super) struct MainLoop {
 
 impl MainLoop {
     pub(super) fn new(
-        (ring, flight, collector): (Ring, FlightRecorder, StatisticsCollector),
+        (ring, collector): (Ring, StatisticsCollector),
         links: Links,
         local: SocketAddr,
         mailbox: Arc<Mailbox>,
@@ -78,7 +77,6 @@ impl MainLoop {
         let frame_limit = links.max_frame_size();
         MainLoop {
             ring,
-            flight,
             links,
             local,
             mailbox,
@@ -270,7 +268,6 @@ impl MainLoop {
                 }
                 Note::Stored(number) => self.step(now, Input::RingNumberStored(number)),
                 Note::Warning(text) => (self.on_event)(RingEvent::Warning(text)),
-                Note::Record(answer) => self.flight.record_on_request(answer),
                 Note::Status(answer) => answer(self.status(now)),
                 Note::Pulse(answer) => {
                     self.step(now, Input::Wake);
@@ -354,7 +351,7 @@ impl MainLoop {
         }
         let mut queued = false;
         self.collector.record_input(now, &input);
-        let mut outputs = self.flight.step(&mut self.ring, now, input).into_iter();
+        let mut outputs = self.ring.step(now, input).into_iter();
         while let Some(output) = outputs.next() {
             self.collector.record_output(now, &output);
             match output {
@@ -393,9 +390,6 @@ impl MainLoop {
         }
         if queued {
             self.links.flush(now);
-        }
-        if let Some(reason) = self.collector.take_loss_description() {
-            self.flight.record_view_change(now, reason);
         }
     }
 

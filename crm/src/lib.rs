@@ -1,9 +1,10 @@
 //! A complete [`node::Node`], and the daemon of a [`remote`] node.
 //!
 //! In reading order: the package `cib` holds the shared state, `controller` replicates it, [`planning`] decides what to
-//! do ([`schedule`] is its result), `transition` runs that, and [`node`] combines all parts.
+//! do ([`schedule`] is its result), `transition` runs that, `preview` predicts it, and [`node`] combines all parts.
 
 mod controller;
+mod event_text;
 #[cfg(test)]
 mod examples;
 pub mod host_check;
@@ -11,6 +12,7 @@ mod job_command;
 mod message;
 pub mod node;
 pub mod planning;
+mod preview;
 pub mod query;
 mod reboot_command;
 pub mod remote;

@@ -1,14 +1,14 @@
 //! Duties of the DC: requests a plan when the state changes, runs the plan, and handles nodes that do not reply.
 
 use super::dampening::{AttributeDelays, queued_releases};
-use super::event_text::describe_decision;
 use super::fence::daemon_grace::ExpectedReturns;
 use super::peers::electorate::ElectorateProposals;
 use super::peers::guests::Guests;
-use super::plan::rebalance::observation_time;
-use super::plan::scheduler_request::{RequestSubject, Requester};
+use super::scheduler_request::{RequestSubject, Requester};
 use super::unmanaged::{DormantServices, changed_rules};
 use super::{Effect, Member, SchedulerRequest};
+use crate::event_text::describe_decision;
+use crate::preview::rebalance::observation_time;
 use crate::schedule::{Graph, RestartPause, Schedule, performed};
 use crate::shell::Moment;
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};

@@ -1,6 +1,6 @@
 //! Inputs and effects of a node.
 
-use super::plan::scheduler_request::{SchedulerRequest, SchedulerResult};
+use super::scheduler_request::{SchedulerRequest, SchedulerResult};
 use crate::host_check::{CheckId, HostNeeds, Validation};
 use crate::query::{AddressedMessage, QueryTask};
 use crate::remote::{FromRemote, ToRemote};

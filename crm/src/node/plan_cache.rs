@@ -4,7 +4,7 @@
 
 use super::Member;
 use super::dc::DcState;
-use super::plan::scheduler_request::{PlanNumber, RequestSubject, Requester};
+use super::scheduler_request::{PlanNumber, RequestSubject, Requester};
 use crate::schedule::Schedule;
 use crate::shell::Moment;
 use api::RefusedChange;

@@ -2,12 +2,12 @@
 
 use super::client::{changes, dry_run, host_check, queries};
 use super::member::clients;
-use super::plan::scheduler_request::{PlanNumber, RequestSubject};
-use super::plan::what_if::refusal_response;
 use super::plan_cache::request_reasons;
+use super::scheduler_request::{PlanNumber, RequestSubject};
 use super::shutdown::reboot;
 use super::{Effect, Node};
 use crate::host_check::CheckedFile;
+use crate::preview::what_if::refusal_response;
 use crate::schedule::Schedule;
 use crate::shell::{ClientId, Moment};
 use crate::summary::SummarySource;

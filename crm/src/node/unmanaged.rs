@@ -147,27 +147,3 @@ fn changed_parameters(situation: &Situation<'_>) -> Option<UnmanagedChange> {
     }
     (now != cib.status.parameter_digests).then_some(UnmanagedChange::Parameters(now))
 }
-
-/// Returns the text of the event for a change.
-pub(super) fn describe(change: &UnmanagedChange) -> String {
-    match change {
-        UnmanagedChange::Rules(it) if it.resources.is_empty() && it.nodes.is_empty() && it.unprobed.is_empty() => {
-            "no rule sets maintenance mode, and no rule or missing ticket makes a resource unmanaged".to_owned()
-        }
-        UnmanagedChange::Rules(UnmanagedByRules { resources, nodes, unprobed, .. }) => format!(
-            "rules or missing tickets make {} unmanaged; rules put {} in maintenance mode, and prevent {}",
-            api::format_count(resources.len(), "resource"),
-            api::format_count(nodes.len(), "node"),
-            api::format_count(unprobed.len(), "awaited probe")
-        ),
-        UnmanagedChange::Parameters(all) => {
-            format!("rules affect the probes of {}", api::format_count(all.len(), "unmanaged resource"))
-        }
-        UnmanagedChange::Redefine(names) => {
-            format!("probing {} before a change", api::format_count(names.len(), "unmanaged resource"))
-        }
-        UnmanagedChange::Probe(names) => {
-            format!("nodes in maintenance mode are probed for {}", api::format_count(names.len(), "resource"))
-        }
-    }
-}

@@ -12,7 +12,7 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "self.unfinished_roll_outs(before, after)",
         "Vec::new()",
     ),
-    mutant("a preview omits later transitions", "src/node/plan/forecast.rs", "whole.graph != first.graph", "false"),
+    mutant("a preview omits later transitions", "src/preview/forecast.rs", "whole.graph != first.graph", "false"),
     mutant(
         "an outage begins when a remote node is declared lost",
         "src/node/report/running_services.rs",

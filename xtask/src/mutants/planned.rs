@@ -2,17 +2,17 @@
 
 use super::{Mutant, mutant};
 
-const ROLL_OUT: &str = "node/plan/roll_out.rs";
+const ROLL_OUT: &str = "planning/roll_out.rs";
 
 /// All mutants. Their files are relative to `crm/src`.
 pub(super) const MUTANTS: &[Mutant] = &[
     mutant(
         "a reboot waits for no job and no replica",
-        "node/plan/command_preview.rs",
+        "preview/command.rs",
         "preview.avoidable_harm().join(\", \")",
         "String::new()",
     ),
-    mutant("a preview omits the moves after a replica has caught up", "node/plan/forecast.rs", "has_changed |=", "_ ="),
+    mutant("a preview omits the moves after a replica has caught up", "preview/forecast.rs", "has_changed |=", "_ ="),
     mutant(
         "a roll-out does not wait for replicas",
         ROLL_OUT,

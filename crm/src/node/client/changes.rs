@@ -2,9 +2,9 @@
 
 use crate::node::Member;
 use crate::node::member::Answer;
-use crate::node::plan::roll_out::is_on;
-use crate::node::plan::scheduler_request::RequestSubject;
-use crate::node::plan::what_if::unsynced_refusal;
+use crate::node::member::clients::unsynced_refusal;
+use crate::node::scheduler_request::RequestSubject;
+use crate::planning::roll_out::is_on;
 use crate::planning::{frozen_at, unmanaged_at};
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal, Revocation};

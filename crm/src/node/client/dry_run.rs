@@ -4,8 +4,8 @@
 use super::changes;
 use crate::node::Member;
 use crate::node::member::Answer;
-use crate::node::plan::scheduler_request::RequestSubject;
-use crate::node::plan::what_if::unsynced_refusal;
+use crate::node::member::clients::unsynced_refusal;
+use crate::node::scheduler_request::RequestSubject;
 use crate::node::shutdown::{daemon_restart, reboot};
 use crate::shell::{ClientId, Moment};
 use api::RefusedChange;

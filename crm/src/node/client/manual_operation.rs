@@ -3,10 +3,12 @@
 //! A monitor changes nothing and is not reported to other members. A start or a stop is an order of this node to
 //! itself: all members record it before it begins, or refuse it (see `cib::is_manual_order`).
 
+use crate::event_text;
 use crate::node::member::Answer;
-use crate::node::plan::what_if::{refusal_response, unsynced_refusal};
-use crate::node::{Effect, InvocationKey, Member, event_text};
+use crate::node::member::clients::unsynced_refusal;
+use crate::node::{Effect, InvocationKey, Member};
 use crate::planning;
+use crate::preview::what_if::refusal_response;
 use crate::shell::{ClientId, Moment};
 use api::RefusedChange;
 use api::control::{CallReport, ControlResponse, Preview, Refusal};

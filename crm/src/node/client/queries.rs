@@ -1,7 +1,7 @@
 //! Responses to clients that only read the CIB of this node.
 
 use crate::node::Member;
-use crate::node::plan::what_if::unsynced_refusal;
+use crate::node::member::clients::unsynced_refusal;
 use crate::shell::Moment;
 use api::RefusedChange;
 use api::control::{ControlResponse, NodeReport, QuorumSetting, Refusal};

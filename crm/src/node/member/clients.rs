@@ -2,11 +2,12 @@
 
 use super::{Answer, summary_context};
 use crate::controller::WorkLeft;
-use crate::node::plan::what_if::unsynced_refusal;
-use crate::node::{Member, event_text};
+use crate::event_text;
+use crate::node::Member;
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlResponse, Refusal};
 use api::{RefusedChange, join_names};
+use config::NodeId;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -130,4 +131,14 @@ fn describe_blockers(member: &Member, now: Moment, left: WorkLeft) -> String {
         .map(|(node, id, key)| event_text::describe_call(key.name, key.interval, id, node))
         .collect();
     if calls.is_empty() { activity } else { format!("{activity}: {}", join_names(calls)) }
+}
+
+/// Returns the refusal for requests while no view is synchronised.
+pub(crate) fn unsynced_refusal(awaited: &[NodeId]) -> RefusedChange {
+    let message = if awaited.is_empty() {
+        "this node has not joined its cluster yet".to_owned()
+    } else {
+        format!("the members of a new view are being synchronised (waiting for {})", join_names(awaited))
+    };
+    RefusedChange::new(Refusal::Unavailable, message, Some("try again in a moment"))
 }

@@ -1,8 +1,9 @@
 //! Events about the state of the cluster: views, quorum, the DC and changes of the CIB. Each is announced once.
 
 use super::running_services::RunningServices;
+use crate::event_text;
+use crate::node::Member;
 use crate::node::fence::daemon_grace::ExpectedReturns;
-use crate::node::{Member, event_text};
 use crate::planning::unmanaged_at;
 use crate::shell::Moment;
 use api::event::EventKind;

@@ -1,8 +1,9 @@
 //! Status line of this node, which systemd shows for the daemon.
 
+use crate::event_text;
+use crate::node::Member;
 use crate::node::shutdown::leave::LeaveProgress;
 use crate::node::shutdown::stalled_shutdown::describe_running;
-use crate::node::{Member, event_text};
 use api::join_names;
 
 /// Returns the status of this node in one line.

@@ -2,7 +2,7 @@
 //! node itself runs the command and reboots its host.
 
 use crate::node::member::Answer;
-use crate::node::plan::scheduler_request::{RequestSubject, Requester};
+use crate::node::scheduler_request::{RequestSubject, Requester};
 use crate::node::{Effect, InvocationKey, Member};
 use crate::reboot_command::{COMMAND_TIMEOUT, preparation_invocation, preparation_problem};
 use crate::shell::{ClientId, Moment};

@@ -1,9 +1,9 @@
 //! Previews: plans for a copy of the CIB. They change nothing, and any member can make them.
 
-use super::disruption::operations;
 use super::forecast::{assume_scores, assume_started, preview_to_end};
-use super::roll_out::{Pace, is_on, plan_with_steps};
 use crate::host_check::HostNeeds;
+use crate::planning::effects::operations;
+use crate::planning::roll_out::{Pace, is_on, plan_with_steps};
 use crate::planning::{self, Situation, exclusion_reason, unmanaged_at};
 use crate::schedule::{MisplacedResource, Schedule, TargetPlace, format_reasons};
 use crate::summary::{is_managed, misplaced_resources};
@@ -293,21 +293,11 @@ pub(crate) fn refusal_response(refused: RefusedChange) -> ControlResponse {
     ControlResponse::Refused { kind: refused.kind, message: refused.message, hint: refused.hint }
 }
 
-/// Returns the refusal for requests while no view is synchronised.
-pub(crate) fn unsynced_refusal(awaited: &[NodeId]) -> RefusedChange {
-    let message = if awaited.is_empty() {
-        "this node has not joined its cluster yet".to_owned()
-    } else {
-        format!("the members of a new view are being synchronised (waiting for {})", join_names(awaited))
-    };
-    RefusedChange::new(Refusal::Unavailable, message, Some("try again in a moment"))
-}
-
 /// Runs the scheduler. Fails if all actions that it planned are unsafe.
 pub(crate) fn run_scheduler(situation: &Situation<'_>) -> Result<Schedule, RefusedChange> {
     plan_with_steps(situation, Pace::Reactions).map_err(unsafe_refusal)
 }
 
-pub(super) fn unsafe_refusal(bug: planning::UnsafePlan) -> RefusedChange {
+pub(crate) fn unsafe_refusal(bug: planning::UnsafePlan) -> RefusedChange {
     RefusedChange::new(Refusal::Unavailable, bug.to_string(), Some("please report it, with the cluster file"))
 }

@@ -2,13 +2,14 @@
 //! commands and the waits of reboots and roll-outs all use it.
 
 use super::interruption::{action_dependencies, interruptions};
-use crate::node::event_text;
+use crate::event_text;
+use crate::planning::effects::{ended_jobs, operations};
 use crate::planning::{self, Situation};
 use crate::schedule::{ActionKind, Schedule, configured_name, performed};
 use crate::summary::{fixed_clone_max, is_disabled, is_managed};
 use api::control::{Outage, OutageKind, PlannedAction, PlannedCall, Preview};
 use cib::{Activity, Cib};
-use config::{JobId, NodeId, OperationName, ResourceId, Role};
+use config::{NodeId, OperationName, ResourceId, Role};
 use resource_agents::Operation;
 use scheduler::facts::Facts;
 use scheduler::situation::InstanceId;
@@ -146,33 +147,6 @@ fn interrupted_resource(kind: &ActionKind) -> Option<ResourceId> {
         }
         _ => None,
     }
-}
-
-pub(super) fn operations(schedule: &Schedule) -> impl Iterator<Item = &Operation> {
-    schedule.graph.actions.iter().filter_map(|action| performed(&action.kind))
-}
-
-/// Returns the running jobs that the operations of a plan end, with their nodes.
-pub(super) fn ended_jobs(cib: &Cib, schedule: &Schedule) -> BTreeMap<JobId, NodeId> {
-    let ended = operations(schedule).flat_map(|it| cib.jobs().runs_ended_by(it));
-    ended.map(|(job, run)| (job.clone(), run.node.clone())).collect()
-}
-
-/// Returns the jobs of these resources or instances, whether they run or not.
-pub(super) fn affected_jobs<'a>(cib: &Cib, stopped: impl Iterator<Item = &'a ResourceId>) -> BTreeSet<JobId> {
-    let stopped: BTreeSet<&str> = stopped.map(ResourceId::base_name).collect();
-    let is_stopped = |with| cib.definitions.primitives(with).iter().any(|it| stopped.contains(it.as_str()));
-    cib.config.jobs.values().filter(|job| is_stopped(&job.with)).map(|job| job.name.clone()).collect()
-}
-
-/// Returns the primitives that have fewer instances, or fewer promoted ones, after `plan` than after `best`.
-pub(super) fn loses_places<'a>(best: &'a Schedule, plan: &Schedule) -> BTreeSet<&'a ResourceId> {
-    let count = |of: &Schedule, name: &ResourceId, all: bool| {
-        of.placement.get(name).into_iter().flatten().filter(|place| all || place.promoted).count()
-    };
-    let loses =
-        |name: &&ResourceId| [true, false].into_iter().any(|all| count(plan, name, all) < count(best, name, all));
-    best.placement.keys().filter(loses).collect()
 }
 
 /// Instances of a primitive, and what a plan does to them.

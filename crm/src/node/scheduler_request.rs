@@ -2,12 +2,13 @@
 //! so that another thread can process it while the node continues. The result comes back as an input, and the node then
 //! decides whether it is still valid.
 
-use super::command_preview::{check_reboot, preview_change, preview_intent};
-use super::roll_out::{Pace, plan_with_steps};
-use super::what_if::{
+use crate::planning::Situation;
+use crate::planning::roll_out::{Pace, plan_with_steps};
+use crate::preview::command::{check_reboot, preview_change, preview_intent};
+use crate::preview::rebalance::end_move;
+use crate::preview::what_if::{
     add_reasons, check_move, completed_move, plan_for, refusal_response, schedule_with_reasons, unsafe_refusal,
 };
-use crate::planning::Situation;
 use crate::schedule::Schedule;
 use crate::shell::ClientId;
 use api::control::{ControlResponse, PreviewCommand, Refusal};
@@ -266,7 +267,7 @@ impl SchedulerRequest {
                 ResultContent::Response(preview.unwrap_or_else(refusal_response))
             }
             RequestSubject::EndedMove => {
-                ResultContent::Ended(super::rebalance::end_move(&situation).or_else(|| completed_move(&situation)))
+                ResultContent::Ended(end_move(&situation).or_else(|| completed_move(&situation)))
             }
             RequestSubject::Move(edit) => {
                 ResultContent::Change(check_move(&situation, &edit).map(|()| CibChange::Override(edit)))

@@ -1,9 +1,10 @@
 //! Previews that include later transitions: the turns of roll-outs, and moves after jobs have ended or replicas have
 //! caught up. The DC's own steps run on a copy of the CIB, where every action works.
 
-use super::disruption::{ended_jobs, is_newly_fenced, operations, ordered_actions, preview, too_few};
+use super::disruption::{is_newly_fenced, ordered_actions, preview, too_few};
 use super::interruption::{action_dependencies, duration, interruptions};
-use super::roll_out::{Pace, is_on, plan_with_steps};
+use crate::planning::effects::{ended_jobs, operations};
+use crate::planning::roll_out::{Pace, is_on, plan_with_steps};
 use crate::planning::{self, CloneState, Situation, append_graph};
 use crate::schedule::{ActionKind, Graph, Schedule, TargetPlace};
 use api::control::{Outage, OutageKind, Preview};

@@ -1,9 +1,10 @@
 //! `paceline resource rebalance`: a preview finds the moves, the client stores them as an override, and the DC makes
 //! one after the other. Each move passes the same trial for the preview, and again before it begins.
 
-use super::disruption::{ended_jobs, loses_places, operations, preview, too_few};
+use super::disruption::{preview, too_few};
 use super::forecast::assume_done;
 use super::what_if::run_scheduler;
+use crate::planning::effects::{ended_jobs, loses_places, operations};
 use crate::planning::{self, Situation, append_graph};
 use crate::schedule::{Graph, Schedule, configured_name};
 use api::control::{Preview, Refusal};
@@ -87,7 +88,7 @@ fn find_obstacle(situation: &Situation<'_>, cib: Cib, moves: &[PlannedMove]) -> 
 }
 
 /// Returns the edit that ends the present move, for a cluster that has no actions left.
-pub(super) fn end_move(situation: &Situation<'_>) -> Option<OverrideEdit> {
+pub(crate) fn end_move(situation: &Situation<'_>) -> Option<OverrideEdit> {
     let (ended, later) = situation.cib.durable.overrides.rebalance.split_first()?;
     let mut cib = situation.cib.clone();
     cib.durable.overrides.rebalance.clear();

@@ -1,9 +1,9 @@
 //! Preview of what an operator's command would do.
 
-use super::disruption::affected_jobs;
 use super::forecast::{assume_done, preview_to_end};
 use super::what_if::{check_move, run_scheduler};
 use crate::planning::Situation;
+use crate::planning::effects::affected_jobs;
 use api::control::{OutageKind, Preview, PreviewCommand, Refusal};
 use api::{RebootStage, Reboots, RefusedChange};
 use cib::{Activity, Applied, ChangeOrigin, Cib, CibChange, NodeState, ViewContext};

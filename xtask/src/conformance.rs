@@ -1,5 +1,4 @@
-//! `cargo xtask conformance`: compares the scheduler with recorded results of Pacemaker, and with Pacemaker's own
-//! program `crm_simulate` if it is installed.
+//! `cargo xtask conformance`: compares the scheduler with recorded results of Pacemaker.
 //!
 //! The recordings are not part of the source tree. They are in `../shared/conformance` or in the directory
 //! PACELINE_CORPUS, together with a program that compares results (`conformance.py`). Without them, the check is
@@ -12,7 +11,6 @@ use crate::workspace::{build_program, check_success, programs_directory, root};
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use std::collections::BTreeMap;
-use std::ffi::OsString;
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -37,8 +35,7 @@ type KnownDifferences = BTreeMap<String, (Vec<String>, String)>;
 
 /// Runs `cargo xtask conformance`. Returns `false` if there are new differences.
 pub fn run(options: &ConformanceOptions) -> Result<bool> {
-    let same = compare_recorded(options.update)? != Some(false);
-    Ok(same && (options.update || compare_changed()? != Some(false)))
+    Ok(compare_recorded(options.update)? != Some(false))
 }
 
 /// Compares the scheduler with the recordings and prints the results.
@@ -59,53 +56,6 @@ pub fn compare_recorded(update: bool) -> Result<Option<bool>> {
         return Ok(Some(true));
     }
     Ok(Some(report_differences(&found, &known)))
-}
-
-/// Number of random clusters in a test run. They take one core about a minute.
-const RANDOM_CLUSTERS: &str = "2000";
-
-/// Compares results for random clusters with those of `crm_simulate`, if it is installed. Differences in the actions or
-/// their order are a failure unless a rule predicts them, or `tests/conformance/known-random.txt` lists them.
-pub fn compare_random() -> Result<Option<bool>> {
-    if !peer_is_installed("differential") {
-        return Ok(None);
-    }
-    run_paceline_random(["compare", "0", RANDOM_CLUSTERS].map(OsString::from))
-}
-
-/// First seed, and number of recorded cases that a test run changes.
-const CHANGED_CASES: [&str; 2] = ["300", "300"];
-
-/// Compares results for changed recorded cases with those of `crm_simulate`, if both are available. Differences that
-/// are not known, and plans that the audit refuses, are a failure.
-pub fn compare_changed() -> Result<Option<bool>> {
-    let Some(cases) = unpack_cases()? else {
-        println!("skipped: changed cases: no recordings found (see the conformance check)");
-        return Ok(None);
-    };
-    if !peer_is_installed("changed cases") {
-        return Ok(None);
-    }
-    let [first, count] = CHANGED_CASES.map(OsString::from);
-    run_paceline_random([OsString::from("mutate"), cases.into(), first, count])
-}
-
-/// Returns `true` if `crm_simulate` is installed. Otherwise, prints that the check `what` is skipped.
-fn peer_is_installed(what: &str) -> bool {
-    let peer = Command::new("crm_simulate").arg("--version").stdout(Stdio::null()).stderr(Stdio::null()).status();
-    if peer.is_err() {
-        println!("skipped: {what}: crm_simulate is not installed (Debian package pacemaker-cli-utils)");
-    }
-    peer.is_ok()
-}
-
-/// Builds and runs `paceline-random`.
-fn run_paceline_random(arguments: impl IntoIterator<Item = OsString>) -> Result<Option<bool>> {
-    build_program("paceline-random")?;
-    let mut random = Command::new(programs_directory()?.join("paceline-random"));
-    let status = random.args(arguments).stdin(Stdio::null()).status();
-    let status = status.context("cannot run paceline-random")?;
-    Ok(Some(status.success()))
 }
 
 /// Returns the directory of the recordings, if there is one.

@@ -29,7 +29,7 @@ const NEEDED: [Package; 35] = [
     ("pacemaker-resource-agents", "/usr/lib/ocf/resource.d/pacemaker/Stateful", "promotable agents"),
     ("resource-agents-paf", "/usr/lib/ocf/resource.d/heartbeat/pgsqlms", "PostgreSQL replication"),
     ("libxml2-utils", "/usr/bin/xmllint", "agents that read the CIB"),
-    ("pacemaker-cli-utils", "/usr/sbin/crm_simulate", "results of Pacemaker"),
+    ("pacemaker-cli-utils", "/usr/sbin/crm_mon", "the tools of Pacemaker"),
     ("nginx-light", "/usr/sbin/nginx", "a real web server"),
     ("fence-agents", "/usr/sbin/fence_dummy", "real fence agents"),
     ("openipmi", "/usr/bin/ipmi_sim", "management boards"),

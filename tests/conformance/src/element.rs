@@ -123,6 +123,56 @@ impl Element {
     }
 }
 
+/// Sets a value in an attribute set of an element. Creates the set if there is none.
+pub(crate) fn set_value(owner: &mut Element, set: &str, name: &str, value: &str) {
+    let of = owner.get("id").to_string();
+    let own = |child: &Element| child.name == set && child.get("id-ref").is_empty();
+    let at = owner.children.iter().position(own).unwrap_or_else(|| {
+        owner.children.insert(0, Element::new(set, &[("id", &format!("added-{of}-{set}"))]));
+        0
+    });
+    let values = &mut owner.children[at];
+    if let Some(known) = values.children.iter_mut().find(|it| it.get("name") == name) {
+        known.set("value", value);
+        return;
+    }
+    let id = format!("added-{of}-{}", name.replace('#', "."));
+    values.children.push(Element::new("nvpair", &[("id", &id), ("name", name), ("value", value)]));
+}
+
+/// Returns a history entry in Pacemaker's format.
+pub(crate) fn history_entry(
+    resource: &str,
+    slot: &str,
+    operation: &str,
+    interval: &str,
+    exit: (i32, i32),
+    call: i64,
+    when: i64,
+) -> Element {
+    let (wanted, got) = exit;
+    let key = format!("1:1:{wanted}:00000000-0000-4000-8000-000000000000");
+    let kept = if slot == "last_failure" { "0" } else { interval };
+    Element::new(
+        "lrm_rsc_op",
+        &[
+            ("id", &format!("{resource}_{slot}_{kept}")),
+            ("operation_key", &format!("{resource}_{operation}_{interval}")),
+            ("operation", operation),
+            ("crm_feature_set", "3.17.0"),
+            ("transition-key", &key),
+            ("transition-magic", &format!("0:{got};{key}")),
+            ("call-id", &call.to_string()),
+            ("rc-code", &got.to_string()),
+            ("op-status", "0"),
+            ("interval", interval),
+            ("last-rc-change", &when.to_string()),
+            ("exec-time", "10"),
+            ("queue-time", "0"),
+        ],
+    )
+}
+
 fn copy_element(node: roxmltree::Node<'_, '_>) -> Element {
     let attributes = node.attributes().map(|it| (it.name().to_string(), it.value().to_string())).collect();
     let children = node.children().filter(roxmltree::Node::is_element).map(copy_element).collect();

@@ -29,9 +29,6 @@ use fastrand::Rng;
 /// Time at which the clusters are scheduled, in seconds since 1970.
 pub const NOW: i64 = 1_767_225_600;
 
-/// Value of [`NOW`] in ISO 8601.
-pub const NOW_TEXT: &str = "2026-01-01T00:00:00Z";
-
 /// State of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NodeState {

@@ -28,12 +28,6 @@ pub fn action_order(steps: &[PlanStep]) -> ActionOrder {
     found
 }
 
-/// Returns `true` if steps wait for each other in a cycle, so that the plan never ends.
-#[must_use]
-pub fn has_cycle(steps: &[PlanStep]) -> bool {
-    predecessors(steps).iter().enumerate().any(|(at, before)| before[at / 64] >> (at % 64) & 1 == 1)
-}
-
 /// Returns a bit set for each step, with all steps that must come first.
 fn predecessors(steps: &[PlanStep]) -> Vec<Vec<u64>> {
     let mut later: Vec<Vec<usize>> = vec![Vec::new(); steps.len()];
@@ -63,46 +57,6 @@ fn predecessors(steps: &[PlanStep]) -> Vec<Vec<u64>> {
     before
 }
 
-/// Returns a line for each action or order that only Pacemaker (`-`) or only paceline (`+`) plans, for example
-/// `+ start b on n1 after start a on n1`. Orders that follow from other lines are omitted.
-#[must_use]
-pub fn order_differences(peer: &ActionOrder, ours: &ActionOrder) -> Vec<String> {
-    let only = |sign: &str, here: &ActionOrder, there: &ActionOrder| -> Vec<String> {
-        here.keys().filter(|step| !there.contains_key(*step)).map(|step| format!("{sign} {step}")).collect()
-    };
-    let steps = [only("-", peer, ours), only("+", ours, peer)].concat();
-    if !steps.is_empty() {
-        return steps;
-    }
-    [missing_orders("-", peer, ours), missing_orders("+", ours, peer)].concat()
-}
-
-fn missing_orders(sign: &str, here: &ActionOrder, there: &ActionOrder) -> Vec<String> {
-    let only: ActionOrder = here
-        .iter()
-        .map(|(step, before)| (step.clone(), before.difference(&there[step]).cloned().collect::<BTreeSet<_>>()))
-        .filter(|(_, before)| !before.is_empty())
-        .collect();
-    let line = |step: &str, first: &str| format!("{sign} {step} after {first}");
-    let implied = |step: &str, first: &str| {
-        let between = |it: &&String| {
-            it.as_str() != first
-                && it.as_str() != step
-                && here[it.as_str()].contains(first)
-                && !here[it.as_str()].contains(step)
-        };
-        let new = |it: &String| only[step].contains(it) || only.get(it).is_some_and(|before| before.contains(first));
-        here[step].iter().filter(between).any(new)
-    };
-    let all = only.iter().flat_map(|(step, before)| before.iter().map(move |first| (step.as_str(), first.as_str())));
-    let mut shown: Vec<String> =
-        all.clone().filter(|(step, first)| !implied(step, first)).map(|(step, first)| line(step, first)).collect();
-    if shown.is_empty() {
-        shown = all.map(|(step, first)| line(step, first)).collect();
-    }
-    shown
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -126,19 +80,5 @@ mod tests {
     fn a_circle_ends() {
         let found = plan(&[("a", &[1]), ("b", &[0])]);
         assert_eq!(found["a"], BTreeSet::from(["a".to_string(), "b".to_string()]));
-    }
-
-    #[test]
-    fn the_first_of_the_missing_orders_is_reported() {
-        let peer = plan(&[("a", &[]), ("b", &[0]), ("c", &[1])]);
-        let ours = plan(&[("a", &[]), ("b", &[]), ("c", &[1])]);
-        assert_eq!(order_differences(&peer, &ours), ["- b after a"]);
-        assert_eq!(order_differences(&ours, &peer), ["+ b after a"]);
-        assert_eq!(order_differences(&peer, &peer), Vec::<String>::new());
-    }
-
-    #[test]
-    fn other_steps_are_reported_before_their_order() {
-        assert_eq!(order_differences(&plan(&[("a", &[])]), &plan(&[("b", &[])])), ["- a", "+ b"]);
     }
 }

@@ -4,7 +4,7 @@
 //! with `!` have orders that it must not contain.
 
 use conformance::sequence::action_order;
-use conformance::{peer, random};
+use conformance::{random, steps};
 use scheduler::audit::audit;
 use std::path::Path;
 
@@ -29,7 +29,7 @@ fn check(path: &Path) -> Option<String> {
     let schedule = scheduler::schedule(&situation);
     let unsafe_lines: Vec<String> = audit(&situation, &schedule).iter().map(ToString::to_string).collect();
     let mut found = Vec::new();
-    for (action, count) in peer::schedule_actions(&schedule) {
+    for (action, count) in steps::schedule_actions(&schedule) {
         found.extend(std::iter::repeat_n(action, usize::try_from(count).expect("a few")));
     }
     if std::env::var_os("UPDATE").is_some() {
@@ -38,7 +38,7 @@ fn check(path: &Path) -> Option<String> {
         let actions: String = found.iter().map(|action| format!("  * {action}\n")).collect();
         std::fs::write(path, format!("{sentence}{actions}-->{cib}")).expect("writable");
     }
-    let sequence = action_order(&peer::schedule_steps(&schedule));
+    let sequence = action_order(&steps::schedule_steps(&schedule));
     let disordered = |line: &&str| {
         let order = line.strip_prefix("  < ").or_else(|| line.strip_prefix("  ! "))?;
         let wanted = line.starts_with("  <");

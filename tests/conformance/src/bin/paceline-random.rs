@@ -1,16 +1,15 @@
-//! Generates random clusters, checks the plans for them, and compares these with Pacemaker's.
+//! Generates random clusters, and checks the plans for them.
 #![allow(clippy::disallowed_methods, clippy::print_stdout, clippy::print_stderr)]
 
-use conformance::known::KnownDifferences;
-use conformance::{after, comparison, course, large, properties, random, recorded, refused};
+use conformance::{after, course, large, properties, random, recorded};
 use scheduler::situation::Situation;
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
 
-const USAGE: &str = "usage: paceline-random print SEED | check FILE | properties FIRST COUNT | rest FIRST COUNT | rest DIRECTORY | after FIRST COUNT | after DIRECTORY | compare FIRST COUNT \
-                     (each with an optional last argument: FEATURE for that feature only, +FEATURE to add it to the random ones, plain for no features) | mutate DIRECTORY FIRST COUNT | mutant DIRECTORY SEED | beside FILE [TIME] | shrink FILE [TIME] \
-                     | refused DIRECTORY FIRST COUNT | shrink-refused FILE [TIME] | shrink-wrong FILE WORDS | large cold-start|steady|node-failure|chain NODES RESOURCES";
+const USAGE: &str = "usage: paceline-random print SEED | check FILE | properties FIRST COUNT | rest FIRST COUNT | rest DIRECTORY | after FIRST COUNT | after DIRECTORY \
+                     (each with an optional last argument: FEATURE for that feature only, +FEATURE to add it to the random ones, plain for no features) \
+                     | shrink-wrong FILE WORDS | large cold-start|steady|node-failure|chain NODES RESOURCES";
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -26,19 +25,12 @@ fn run_command(arguments: &[String]) -> Result<ExitCode, String> {
         print!("{}", text?);
         return Ok(ExitCode::SUCCESS);
     }
-    match (arguments, number(2), number(3)) {
-        ([word, directory, _, _], Some(first), Some(count)) if word == "mutate" => {
-            let same = recorded::compare_changed_cases(Path::new(directory), first..first + count, &temporary_cib())?;
-            return Ok(if same { ExitCode::SUCCESS } else { ExitCode::FAILURE });
-        }
-        ([word, directory, _, _], Some(first), Some(count)) if word == "refused" => {
-            return print_refused(Path::new(directory), first, count);
-        }
-        ([word, directory], ..) if word == "after" => {
+    match arguments {
+        [word, directory] if word == "after" => {
             print_state_differences(recorded::situations(Path::new(directory))?.into_iter());
             return Ok(ExitCode::SUCCESS);
         }
-        ([word, directory], ..) if word == "rest" => {
+        [word, directory] if word == "rest" => {
             print_transitions(recorded::situations(Path::new(directory))?.into_iter());
             return Ok(ExitCode::SUCCESS);
         }
@@ -62,7 +54,6 @@ fn run_command(arguments: &[String]) -> Result<ExitCode, String> {
             let read = |seed: u64| Some((seed.to_string(), random_situation(seed, only).1.ok()?));
             print_state_differences((first..first + count).filter_map(read));
         }
-        (Some("compare"), Some(first), Some(count)) => return Ok(compare_clusters(first, count, only)),
         _ => return Err(USAGE.to_owned()),
     }
     Ok(ExitCode::SUCCESS)
@@ -138,72 +129,13 @@ fn print_transitions(clusters: impl Iterator<Item = (String, Situation)>) {
     }
 }
 
-/// Compares plans with Pacemaker's. Fails if a difference is neither predicted nor listed.
-fn compare_clusters(first: u64, count: u64, only: Option<&str>) -> ExitCode {
-    let mut differences = KnownDifferences::read("known-random.txt");
-    let file = temporary_cib();
-    for seed in first..first + count {
-        let found = comparison::compare_plans(&random::cib_with_features(seed, only), random::NOW_TEXT, &file);
-        differences.check(seed, "random cluster", &found);
-    }
-    let _ = std::fs::remove_file(&file);
-    if differences.finish() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
-}
-
-/// Returns the path of the CIB file that Pacemaker reads.
-fn temporary_cib() -> PathBuf {
-    std::env::temp_dir().join(format!("paceline-random-{}.xml", std::process::id()))
-}
-
-/// Handles `refused DIRECTORY FIRST COUNT`: finds changed recorded cases whose plan violates audit rules.
-fn print_refused(directory: &Path, first: u64, count: u64) -> Result<ExitCode, String> {
-    let made = recorded::changed_cases(directory, first..first + count)?;
-    let mut bad = 0;
-    for made in made {
-        let found = made.and_then(|made| Ok((refused::audit_plan(&made)?, made)));
-        match found {
-            Ok((Some(refused), made)) => {
-                let (left, all) = refused.left;
-                println!("{}; {left} of {all} actions remain", made.name);
-                refused.violations.iter().take(10).for_each(|line| println!("    {line}"));
-            }
-            Ok((None, _)) => continue,
-            Err(problem) => println!("{problem}"),
-        }
-        bad += 1;
-    }
-    println!("{bad} of {count} plans violate audit rules");
-    Ok(if bad == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
-}
-
-/// Handles the commands that print a CIB (`mutant`, `shrink`, ...) or the differences for one (`beside`).
+/// Handles the commands for one CIB: `check` and `shrink-wrong`.
 fn printed_text(arguments: &[String]) -> Option<Result<String, String>> {
     match arguments {
         [word, file] if word == "check" => Some(describe_violations(file)),
-        [word, file] if word == "beside" => Some(describe_differences(file, random::NOW_TEXT)),
-        [word, file, now] if word == "beside" => Some(describe_differences(file, now)),
-        [word, directory, seed] if word == "mutant" => {
-            Some(recorded::describe_mutant(Path::new(directory), seed.parse().ok()?))
-        }
-        [word, file] if word == "shrink" => {
-            Some(recorded::shrink_difference(Path::new(file), random::NOW_TEXT, &temporary_cib()))
-        }
-        [word, file, now] if word == "shrink" => {
-            Some(recorded::shrink_difference(Path::new(file), now, &temporary_cib()))
-        }
-        [word, file] if word == "shrink-refused" => Some(shrink_refused(file, random::NOW_TEXT)),
-        [word, file, now] if word == "shrink-refused" => Some(shrink_refused(file, now)),
         [word, file, words] if word == "shrink-wrong" => Some(shrink_violation(file, words)),
         _ => None,
     }
-}
-
-/// Returns the class and the differences of the plans for a CIB, one per line.
-fn describe_differences(file: &str, now: &str) -> Result<String, String> {
-    let text = std::fs::read_to_string(file).map_err(|error| format!("cannot read {file}: {error}"))?;
-    let found = comparison::compare_plans(&text, now, &temporary_cib());
-    let class = found.class.map(|class| format!("{class}\n")).unwrap_or_default();
-    Ok(found.lines.iter().fold(class, |text, line| text + line + "\n"))
 }
 
 /// Returns the rules that the plans for a CIB violate, one per line.
@@ -212,11 +144,6 @@ fn describe_violations(file: &str) -> Result<String, String> {
     let situation = Situation { now_ms: random::NOW * 1000, ..import::read(&text).map_err(|it| it.to_string())? };
     let found = properties::check_situation(&situation, 0);
     Ok(found.wrong.iter().chain(&found.doubts).fold(String::new(), |text, line| text + line + "\n"))
-}
-
-fn shrink_refused(file: &str, now: &str) -> Result<String, String> {
-    let text = std::fs::read_to_string(file).map_err(|error| format!("cannot read {file}: {error}"))?;
-    refused::shrink_refused(&text, now)
 }
 
 /// Removes everything from a CIB that is not needed for a `properties` violation that contains `words`.

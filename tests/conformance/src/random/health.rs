@@ -2,8 +2,7 @@
 
 use super::feature::{find_resource, random_top, set_option, transient_attributes};
 use super::{Cluster, chance, random_item};
-use crate::element::Element;
-use crate::mutate::set_value;
+use crate::element::{Element, set_value};
 use fastrand::Rng;
 
 /// Sets a health strategy, and health attributes for some nodes.

@@ -3,8 +3,7 @@
 use super::feature::{parse_element, set_option};
 use super::history::{histories, is_running};
 use super::{Cluster, NOW, NodeState, ResourceKind, chance, random_item};
-use crate::element::Element;
-use crate::mutate::history_entry;
+use crate::element::{Element, history_entry};
 use fastrand::Rng;
 
 /// Locks some inactive resources to nodes that were shut down.

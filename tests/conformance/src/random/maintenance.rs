@@ -2,8 +2,7 @@
 
 use super::feature::{find_resource, random_top, transient_attributes};
 use super::{Cluster, random_item};
-use crate::element::Element;
-use crate::mutate::set_value;
+use crate::element::{Element, set_value};
 use fastrand::Rng;
 
 /// Makes one or two resources or nodes unmanaged, or changes the standby mode of a node. Cloned groups are only

@@ -3,8 +3,7 @@
 use super::feature::find_resource;
 use super::history::{histories, is_running};
 use super::{Cluster, NOW, ResourceKind, chance, random_item};
-use crate::element::Element;
-use crate::mutate::{history_entry, set_value};
+use crate::element::{Element, history_entry, set_value};
 use fastrand::Rng;
 
 /// Enables live migration for some primitives, and records unfinished migrations for some that run. Two cases are

@@ -46,7 +46,7 @@ fn set_weights(rng: &mut Rng, cluster: &Cluster, cib: &mut Element) {
         let weight = random_item(rng, &["5", "50", "-INFINITY", "INFINITY", ""]);
         let path = cib.paths(|it| it.name == "node" && it.get("uname") == node.name);
         if let Some(path) = path.first().filter(|_| !weight.is_empty()) {
-            crate::mutate::set_value(cib.at_mut(path), "instance_attributes", "weight", weight);
+            crate::element::set_value(cib.at_mut(path), "instance_attributes", "weight", weight);
         }
     }
 }

@@ -2,8 +2,7 @@
 
 use super::feature::{find_resource, parse_element, random_top, section, set_option, transient_attributes};
 use super::{Cluster, NOW, chance, random_item};
-use crate::element::Element;
-use crate::mutate::set_value;
+use crate::element::{Element, set_value};
 use fastrand::Rng;
 
 /// Adds devices and levels if fencing is enabled.

@@ -2,8 +2,7 @@
 
 use super::feature::{parse_element, set_option};
 use super::{Cluster, random_item};
-use crate::element::{Element, Path};
-use crate::mutate::set_value;
+use crate::element::{Element, Path, set_value};
 use fastrand::Rng;
 
 /// Rare change of one element.

@@ -1,78 +1,15 @@
-//! Runs Debian's `crm_simulate`, and reads Pacemaker's plan from its transition graph: the actions of agents, fence
-//! devices and the cluster, with their order.
+//! Actions of agents, fence devices and the cluster with their order, from a transition graph of Pacemaker or from a
+//! schedule.
 
 use crate::sequence::PlanStep;
 use roxmltree::{Document, Node};
 use scheduler::graph::Carrier;
 use scheduler::schedule::{Schedule, ScheduledAction};
 use std::collections::BTreeMap;
-use std::os::unix::process::ExitStatusExt;
-use std::path::Path;
-use std::process::Command;
 
 /// Number of times that each action is run, for example `start db on n1`, `monitor=10000 db on n1` or
 /// `fence n3 reboot`. Actions of the cluster itself are not included.
 pub type ActionCounts = BTreeMap<String, u32>;
-
-/// Class of clusters for which Pacemaker fails with an assertion.
-pub const FAILED_ASSERTION: &str = "failed assertion in Pacemaker";
-
-/// Class of clusters for which Pacemaker does not finish in time.
-pub const NO_ANSWER: &str = "no answer from Pacemaker";
-
-/// Limit of `prlimit` for `crm_simulate`, which normally takes 30 ms. Processor time does not depend on other load.
-const CPU_LIMIT: &str = "--cpu=2";
-
-/// Signal that ends a process at the limit.
-const SIGKILL: i32 = 9;
-
-/// Class of clusters for which Pacemaker's plan never ends, because its actions wait for each other.
-pub const ENDLESS_PLAN: &str = "cycle in Pacemaker's plan";
-
-/// Returns Pacemaker's plan for the CIB in `file` at `now` (ISO 8601). Writes a temporary file next to `file`.
-///
-/// # Errors
-/// Returns an error if `crm_simulate` cannot be run or rejects the file.
-pub fn pacemaker_plan(file: &Path, now: &str) -> Result<Vec<PlanStep>, String> {
-    let graph = file.with_extension("graph");
-    let output = Command::new("prlimit")
-        .args([CPU_LIMIT, "crm_simulate", "-Q", "-R", "-t", now, "-x"])
-        .arg(file)
-        .arg("-G")
-        .arg(&graph)
-        .env("TZ", "UTC")
-        .env("LC_ALL", "C")
-        .output()
-        .map_err(|error| format!("cannot run crm_simulate (Debian package pacemaker-cli-utils): {error}"))?;
-    if output.status.signal() == Some(SIGKILL) {
-        return Err(NO_ANSWER.to_owned());
-    }
-    if !output.status.success() {
-        let message = String::from_utf8_lossy(&output.stderr);
-        return Err(format!("crm_simulate rejected {}: {}", file.display(), message.trim()));
-    }
-    let text = std::fs::read_to_string(&graph).map_err(|error| format!("cannot read {}: {error}", graph.display()));
-    let read = text.and_then(|text| parse_graph(&text));
-    let _ = std::fs::remove_file(&graph);
-    read
-}
-
-/// Converts a CIB for Pacemaker 2.1.5: restores old option names, lowers the schema version, and enables
-/// `concurrent-fencing` if it is not configured, which is the default since 3.0.
-#[must_use]
-pub fn for_old_release(xml: &str) -> String {
-    let fencing = ["enabled", "action", "timeout", "max-attempts", "watchdog-timeout"];
-    let text = fencing.iter().fold(xml.to_string(), |text, rest| {
-        text.replace(&format!("name=\"fencing-{rest}\""), &format!("name=\"stonith-{rest}\""))
-    });
-    let text = text.replacen("validate-with=\"pacemaker-3.10\"", "validate-with=\"pacemaker-3.9\"", 1);
-    if text.contains("name=\"concurrent-fencing\"") {
-        return text;
-    }
-    let default = "<cluster_property_set id=\"since-3\"><nvpair id=\"since-3-fencing\" name=\"concurrent-fencing\" \
-                   value=\"true\"/></cluster_property_set></crm_config>";
-    text.replacen("<crm_config/>", "<crm_config></crm_config>", 1).replacen("</crm_config>", default, 1)
-}
 
 /// Parses a transition graph. Each synapse has actions (`action_set`) and the actions they wait for (`inputs`).
 ///
@@ -184,23 +121,6 @@ fn base_name(name: &str) -> &str {
         Some((base, number)) if number.bytes().all(|byte| byte.is_ascii_digit()) => base,
         _ => name,
     }
-}
-
-/// Returns one line for each action that only Pacemaker (`-`) or only paceline (`+`) plans.
-#[must_use]
-pub fn action_differences(peer: &ActionCounts, ours: &ActionCounts) -> Vec<String> {
-    let mut lines = Vec::new();
-    for (action, count) in peer {
-        if ours.get(action).copied().unwrap_or(0) < *count {
-            lines.push(format!("- {action}"));
-        }
-    }
-    for (action, count) in ours {
-        if peer.get(action).copied().unwrap_or(0) < *count {
-            lines.push(format!("+ {action}"));
-        }
-    }
-    lines
 }
 
 #[cfg(test)]

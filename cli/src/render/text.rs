@@ -1,6 +1,7 @@
 //! Wraps, cuts and pads text according to its width on a terminal.
 
 use crate::render::WIDTH;
+use textwrap::{Options, WordSplitter};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 /// Additional indentation of continuation lines, in columns.
@@ -15,32 +16,10 @@ pub(crate) fn wrap(first: &str, text: &str) -> String {
 /// Like [`wrap`], for lines of at most `width` columns.
 pub(crate) fn wrap_to(first: &str, text: &str, width: usize) -> String {
     let indent = first.width();
-    let room = width.saturating_sub(indent).max(20);
-    let mut lines: Vec<String> = vec![String::new()];
-    for word in clean(text).split_whitespace() {
-        for piece in split_word(word, room) {
-            let line = lines.last_mut().expect("there is always a line");
-            let gap = usize::from(!line.is_empty());
-            if line.width() + gap + piece.width() > room {
-                lines.push(piece);
-            } else {
-                if gap == 1 {
-                    line.push(' ');
-                }
-                line.push_str(&piece);
-            }
-        }
-    }
-    let mut out = String::new();
-    for (number, line) in lines.iter().enumerate() {
-        match number {
-            0 => out.push_str(first),
-            _ => out.push_str(&" ".repeat(indent)),
-        }
-        out.push_str(line);
-        out.push('\n');
-    }
-    out
+    let options = Options::new(width.saturating_sub(indent).max(20)).word_splitter(WordSplitter::NoHyphenation);
+    let words = clean(text).split_whitespace().collect::<Vec<_>>().join(" ");
+    let line_break = format!("\n{}", " ".repeat(indent));
+    format!("{first}{}\n", textwrap::wrap(&words, options).join(&line_break))
 }
 
 /// Wraps a line, and indents continuation lines more than the first.
@@ -54,22 +33,6 @@ pub(crate) fn wrap_hanging(line: &str) -> String {
     let below =
         |(number, line): (usize, &str)| " ".repeat(indent + if number == 0 { 0 } else { HANGING_INDENT }) + line + "\n";
     text.lines().enumerate().map(below).collect()
-}
-
-/// Splits a word that is wider than a line.
-fn split_word(word: &str, room: usize) -> Vec<String> {
-    if word.width() <= room {
-        return vec![word.to_owned()];
-    }
-    let mut pieces = vec![String::new()];
-    for character in word.chars() {
-        let piece = pieces.last_mut().expect("there is always a piece");
-        if piece.width() + character.width().unwrap_or(0) > room {
-            pieces.push(String::new());
-        }
-        pieces.last_mut().expect("there is always a piece").push(character);
-    }
-    pieces
 }
 
 /// Replaces control characters with spaces, so that the output of an agent cannot move the cursor or change the colour.

@@ -1,13 +1,14 @@
-//! `cargo xtask conformance`: compares the scheduler with recorded results of Pacemaker.
+//! `cargo xtask conformance`: compares the scheduler with Pacemaker's regression cases, which are not part of this
+//! repository. They have two sources:
 //!
-//! The recordings are not part of the source tree. They are in `../shared/conformance` or in the directory
-//! PACELINE_CORPUS, together with a program that compares results (`conformance.py`). Without them, the check is
-//! skipped. Known differences and their reasons are in `tests/conformance/known.txt`; any other difference is a
-//! failure. Cases with bundles, guests or connections are left out, because the import converts these forms.
+//! - `--source DIRECTORY` names the source code of Pacemaker 3.0.0. Actions and their order are compared.
+//! - `PACELINE_CORPUS` names a directory with a selection of newer cases, and a program (`conformance.py`) that also
+//!   compares summaries, final states, timeouts and scores. It is not published.
 //!
-//! Each comparison returns `Some(true)` if there are no new differences, and `None` if it was skipped.
+//! Each has a list of known differences in `tests/conformance`; any other difference is a failure. Cases with bundles,
+//! guests or connections are left out, because the import converts these forms.
 
-use crate::workspace::{build_program, check_success, programs_directory, root};
+use crate::workspace::{build_program, check_success, programs_directory, root, run_tool};
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use std::collections::BTreeMap;
@@ -25,7 +26,10 @@ const HEAD: &str = "\
 
 #[derive(Args)]
 pub struct ConformanceOptions {
-    /// Rewrite tests/conformance/known.txt
+    /// Source code of Pacemaker 3.0.0, as from `apt-get source pacemaker` on Debian 13 [default: $PACELINE_CORPUS]
+    #[arg(long, value_name = "DIRECTORY")]
+    source: Option<PathBuf>,
+    /// Rewrite the list of known differences in tests/conformance
     #[arg(long)]
     update: bool,
 }
@@ -35,36 +39,49 @@ type KnownDifferences = BTreeMap<String, (Vec<String>, String)>;
 
 /// Runs `cargo xtask conformance`. Returns `false` if there are new differences.
 pub fn run(options: &ConformanceOptions) -> Result<bool> {
-    Ok(compare_recorded(options.update)? != Some(false))
+    match &options.source {
+        Some(source) => compare_source(source, options.update),
+        None => compare_recorded(options.update)?.context("no cases: specify Pacemaker's source code with --source"),
+    }
 }
 
-/// Compares the scheduler with the recordings and prints the results.
+/// Compares the scheduler with the cases in Pacemaker's source code. Returns `true` if there are no new differences.
+fn compare_source(source: &Path, update: bool) -> Result<bool> {
+    build_program("paceline-simulate")?;
+    let mut simulate = Command::new(programs_directory()?.join("paceline-simulate"));
+    let printed = run_tool(simulate.arg("--graphs").arg(source.join("cts/scheduler")))?;
+    let cases = printed.lines().filter_map(|line| line.split_once(' '));
+    let found: BTreeMap<String, Vec<String>> =
+        cases.map(|(name, levels)| (name.to_owned(), levels.split_whitespace().map(str::to_owned).collect())).collect();
+    let equal = found.values().filter(|levels| levels.is_empty()).count();
+    println!("{equal} of {} cases have the same actions in the same order", found.len());
+    check_known(&found, "known-3.0.0.txt", update)
+}
+
+/// Compares the scheduler with the cases in `PACELINE_CORPUS`. Returns `Some(true)` if there are no new differences,
+/// and `None` if the variable is not set.
 pub fn compare_recorded(update: bool) -> Result<Option<bool>> {
     let Some(home) = find_recordings()? else {
-        println!(
-            "skipped: conformance: no recordings found; they are in the source package of Pacemaker (cts/scheduler); \
-             set PACELINE_CORPUS to their directory"
-        );
+        println!("skipped: Pacemaker's regression cases are not included, and PACELINE_CORPUS is not set");
         return Ok(None);
     };
     build_program("paceline-simulate")?;
-    let found = compare_cases(&home)?;
-    let path = root().join("tests/conformance/known.txt");
-    let known = read_known(&path)?;
-    if update {
-        write_known(&path, &found, &known)?;
-        return Ok(Some(true));
-    }
-    Ok(Some(report_differences(&found, &known)))
+    check_known(&compare_cases(&home)?, "known.txt", update).map(Some)
 }
 
-/// Returns the directory of the recordings, if there is one.
+/// Returns `true` if a list in `tests/conformance` has all differences. With `update`, rewrites the list instead.
+fn check_known(found: &BTreeMap<String, Vec<String>>, list: &str, update: bool) -> Result<bool> {
+    ensure!(found.len() > 100, "only {} cases were compared", found.len());
+    let path = root().join("tests/conformance").join(list);
+    let known = read_known(&path)?;
+    if update { write_known(&path, found, &known).map(|()| true) } else { Ok(report_differences(found, &known)) }
+}
+
+/// Returns the directory `PACELINE_CORPUS`, if the variable is set.
 fn find_recordings() -> Result<Option<PathBuf>> {
-    let place = match std::env::var_os("PACELINE_CORPUS") {
-        Some(place) => PathBuf::from(place),
-        None => root().join("../shared/conformance"),
-    };
-    Ok(place.join("conformance.py").is_file().then_some(place))
+    let Some(place) = std::env::var_os("PACELINE_CORPUS").map(PathBuf::from) else { return Ok(None) };
+    ensure!(place.join("conformance.py").is_file(), "PACELINE_CORPUS: {} has no conformance.py", place.display());
+    Ok(Some(place))
 }
 
 /// Unpacks the recorded cases, one file each, and their list. Returns the directory, or `None` without recordings.
@@ -100,7 +117,6 @@ fn compare_cases(home: &Path) -> Result<BTreeMap<String, Vec<String>>> {
     let text = std::fs::read_to_string(&answer).context("cannot read the result of the comparison")?;
     let result: serde_json::Value = serde_json::from_str(&text).context("the result of the comparison is not JSON")?;
     let Some(cases) = result["cases"].as_array() else { bail!("the result of the comparison has no cases") };
-    ensure!(cases.len() > 100, "only {} cases were compared", cases.len());
     let mut found = BTreeMap::new();
     for case in cases {
         let name = case["name"].as_str().context("a case without a name")?;

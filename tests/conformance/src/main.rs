@@ -2,7 +2,7 @@
 //! benchmarks.
 #![allow(clippy::disallowed_methods, clippy::print_stdout, clippy::print_stderr)]
 
-use conformance::{recorded, times};
+use conformance::{graphs, recorded, times};
 use scheduler::audit::audit;
 use scheduler::injection::Injection;
 use scheduler::report::{dot, json, text};
@@ -14,7 +14,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::time::Instant;
 
-const USAGE: &str = "usage: paceline-simulate --recorded DIRECTORY | --cib FILE [--now TIME] [--format json|text|dot|times|read] [--node-down NODE] \
+const USAGE: &str = "usage: paceline-simulate --recorded DIRECTORY | --graphs DIRECTORY | --cib FILE [--now TIME] [--format json|text|dot|times|read] [--node-down NODE] \
      [--through FILE|-] [--node-fail NODE] [--node-up NODE] [--node-standby NODE] [--op-fail RESOURCE:OPERATION[=INTERVAL]:EXIT-CODE@NODE] \
      [--ticket-grant|-revoke|-standby|-activate TICKET] [--quorum yes|no] [--property NAME=VALUE] \
      [--utilization OWNER:NAME=VALUE]";
@@ -48,6 +48,10 @@ fn run() -> Result<String, String> {
             "format" => format = value,
             "through" => through = Some(value),
             "recorded" => return recorded_times(Path::new(&value)),
+            "graphs" => {
+                let found = graphs::compare_all(Path::new(&value))?;
+                return Ok(found.iter().map(|(name, difference)| format!("{name} {difference}\n")).collect());
+            }
             _ => injections.push(Injection::parse(option, &value)?),
         }
     }

@@ -107,7 +107,7 @@ fn build_tools() -> Result<Programs> {
 /// daemon. There is no limit, because the time depends on the host and its load.
 fn print_recorded_time(programs: &Programs) -> Result<()> {
     let Some(cases) = conformance::unpack_cases()? else {
-        println!("skipped: time for recorded clusters: no recordings found (see the conformance check)");
+        println!("skipped: time for recorded clusters: PACELINE_CORPUS is not set");
         return Ok(());
     };
     let output = Command::new(&programs.simulate).arg("--recorded").arg(cases).stdin(Stdio::null()).output();

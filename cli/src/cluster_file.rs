@@ -1,15 +1,13 @@
 //! Reads a cluster file and reports its problems before it is sent to a daemon.
 
-use crate::client::Client;
 use crate::draft;
-use crate::failure::Failure;
 use crate::installed::{self, AgentCheck};
-use crate::output::{Output, print_error_text};
-use crate::render::problems::{count_problems, format_problems};
-use crate::sandbox::adapt::ClusterText;
-use crate::sandbox::layout::Layout;
 use api::Revision;
+use client::sandbox::Layout;
+use client::{Client, Failure, Output, print_error_text};
 use config::{Config, MAX_FILE, ParsedFile, Problem, Severity, parse};
+use sandbox::adapt::ClusterText;
+use screens::render::problems::{count_problems, format_problems};
 use std::io::{Read, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, fchown};
 use std::path::{Path, PathBuf};

@@ -55,22 +55,10 @@ mod ticket;
 mod validate;
 mod wait;
 
-pub(crate) use config::request_changes;
-pub(crate) use explain::add_wait;
-pub(crate) use fencing::FencingState;
-pub(crate) use incident::all_incidents;
-pub(crate) use node::online_mode;
-pub(crate) use outage::request_dry_run;
-pub(crate) use resource::enabling_role;
-pub(crate) use secret::expect_no_secrets;
-pub(crate) use source::running_situation;
-
-use crate::client::{Client, DaemonOptions};
-use crate::failure::{EXIT_CODES, Failure};
-use crate::output::Output;
 use ::api::control::ControlRequest;
 use clap::error::{ContextKind, ErrorKind};
 use clap::{CommandFactory, FromArgMatches};
+use client::{Client, DaemonOptions, EXIT_CODES, Failure, Output};
 use settle::ExpectedResult;
 use std::time::Duration;
 

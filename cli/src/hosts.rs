@@ -1,9 +1,9 @@
 //! Judges the reports of the members on a new cluster file: missing software, and fence devices that do not work.
 
-use crate::failure::Failure;
 use api::HostReport;
 use api::control::PlannedAction;
 use api::image::describe_difference;
+use client::Failure;
 use config::{Config, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -8,7 +8,7 @@ mod device;
 mod parameter;
 mod trap;
 
-use crate::render::time::wall_ms;
+use client::wall_ms;
 use config::written::{AttributeSet, Resource};
 use config::{
     AgentRef, Config, OperationName, Parameter, Problem, ResourceId, Severity, format_duration, nearest_name,

@@ -92,7 +92,7 @@ pub fn run(options: &PackageOptions) -> Result<bool> {
         copy_into(&root().join("packaging/prometheus").join(name), &tree.join(DOCUMENTS), 0o644)?;
     }
     for name in ["console.css", "console.js"] {
-        copy_into(&root().join("cli/src/console").join(name), &tree.join(COCKPIT), 0o644)?;
+        copy_into(&root().join("cli/screens/src/console").join(name), &tree.join(COCKPIT), 0o644)?;
     }
     for name in ["docs", "examples"] {
         copy_directory(&root().join(name), &tree.join(DOCUMENTS).join(name))?;

@@ -4,15 +4,14 @@ mod trial;
 
 use super::Context;
 use super::run_options::{RunOptions, always_waits, never_asks};
-use crate::failure::Failure;
 use crate::installed::{fence_directories, installed_agents, ocf_root};
-use crate::output::Style;
-use crate::render::text::{max_width, wrap};
+use client::{Failure, Style};
 use config::{AgentRef, OWN_AGENTS, OWN_PROVIDER, format_duration};
 use fencing::agent::BUILTIN_AGENTS;
 use resource_agents::Metadata;
 use resource_agents::metadata::{AgentParameter, ParameterKind};
 use resource_agents_io::scan;
+use screens::render::text::{max_width, wrap};
 use serde_json::{Value, json};
 
 #[derive(clap::Subcommand, Debug)]

@@ -3,9 +3,9 @@
 use super::Context;
 use super::edit::{EditOptions, ShowOptions, edit_config};
 use super::run_options::{RunOptions, always_waits, never_asks};
-use crate::failure::Failure;
 use crate::installed::fence_directories;
 use api::alert::{PACEMAKER_VERSION, Variables};
+use client::Failure;
 use config::url_secret;
 use config_edit::{FileChange, FilePart};
 use resource_agents::Exit;

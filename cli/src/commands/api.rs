@@ -1,7 +1,7 @@
 //! `paceline api`
 
 use super::Context;
-use crate::failure::Failure;
+use client::Failure;
 use std::fs::File;
 use std::io::{self, Read, Write, stdin, stdout};
 use std::net::Shutdown;

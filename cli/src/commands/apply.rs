@@ -5,18 +5,17 @@ use super::question::Subject;
 use super::run_options::{RunOptions, wait_for_node};
 use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
 use super::{Context, outage};
-use crate::client::{Client, REPLY_TIMEOUT};
 use crate::cluster_file::ClusterFile;
 use crate::draft::{self, DraftBase};
-use crate::failure::Failure;
 use crate::hosts::check_reports;
 use crate::installed::AgentCheck;
-use crate::render::plan::format_plan;
-use crate::render::text::wrap;
 use crate::reserved;
 use api::control::{ControlRequest, ControlResponse, PlannedAction, Preview, Refusal};
 use api::{ConfigBase, REPORT_TIMEOUT, Revision};
+use client::{Client, Failure, REPLY_TIMEOUT, request_dry_run};
 use config::Config;
+use screens::render::plan::format_plan;
+use screens::render::text::wrap;
 use serde_json::json;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -72,7 +71,7 @@ fn set_addresses(file: &ClusterFile, how: RunOptions, context: &Context<'_>) -> 
     let text = file.text_for_daemon(&client, context.output)?;
     let request = ControlRequest::ApplyOffline { text };
     if how.dry_run {
-        outage::request_dry_run(&mut client, &request)?;
+        request_dry_run(&mut client, &request)?;
         return context.end_dry_run("set the addresses of the file on this node");
     }
     let done = client.request_change(&request)?;

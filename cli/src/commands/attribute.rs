@@ -3,10 +3,9 @@
 use super::Context;
 use super::edit::{EditOptions, edit_config};
 use super::settle::ExpectedResult;
-use crate::client::TemporaryAttributes;
-use crate::failure::Failure;
 use api::control::ControlRequest;
 use api::{Attribute, AttributeTarget, Attributes};
+use client::{Failure, TemporaryAttributes};
 use config::NodeId;
 use config_edit::FileChange;
 use serde_json::json;

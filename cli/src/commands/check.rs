@@ -2,14 +2,12 @@
 //! losing each node, and all nodes with each value of a `spread` attribute.
 
 use super::Context;
-use super::source::{assume_promotion, now_ms, running_situation, set_file_name};
+use super::source::{assume_promotion, now_ms, set_file_name};
 use crate::cluster_file::ClusterFile;
-use crate::failure::Failure;
-use crate::output::Style;
-use crate::render::text::wrap;
 use api::format_count;
 use api::health::has_failed_instance;
 use api::summary::{ResourceSummary, Summary};
+use client::{Failure, Style, running_situation};
 use config::{Config, NodeId};
 use membership::Electorate;
 use scheduler::check::{Finding, findings, missing_resources, with_ideal_attributes};
@@ -18,6 +16,7 @@ use scheduler::loss::{EffectKind, Loss, simulate_loss, simulate_losses, simulate
 use scheduler::outcome::{Outcome, ResourceOutcome};
 use scheduler::role::Role;
 use scheduler::situation::Situation;
+use screens::render::text::wrap;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 

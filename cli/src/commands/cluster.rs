@@ -19,9 +19,9 @@ use super::doctor::DEFAULT_PORT;
 use super::new_file::expect_writable;
 use super::run_options::{RunOptions, always_waits, never_asks, wait_for_node};
 use crate::cluster_file::ClusterFile;
-use crate::failure::Failure;
 use api::FoundingMark;
 use certificates::Role;
+use client::Failure;
 use config::{Config, Severity};
 use machine::{HostOptions, START_TIMEOUT};
 use membership_io::Authority;
@@ -177,7 +177,7 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
 
 /// Refuses a cluster file with settings that this version, or a new cluster, does not support.
 fn check_support(config: &Config) -> Result<(), Failure> {
-    super::expect_no_secrets(config)?;
+    client::expect_no_secrets(config)?;
     let Some(first) = config.beyond.first() else { return Ok(()) };
     let message = format!("no cluster was created: unsupported in this version: {first}");
     Err(Failure::refused(message).hint("remove everything that the warnings above name from the file"))

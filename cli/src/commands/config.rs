@@ -4,18 +4,16 @@ mod editor;
 mod history;
 
 pub(super) use history::expect_unchanged;
-pub(crate) use history::request_changes;
 
 use super::Context;
 use super::new_file::{confirm_path, write_atomically};
 use super::run_options::{RunOptions, always_waits};
 use super::source::{cib_failure, read_text};
-use crate::client::{Client, REPLY_TIMEOUT};
 use crate::draft;
-use crate::failure::Failure;
 use crate::installed::remove_unknown_parameters;
 use api::Revision;
 use api::control::{ControlRequest, ControlResponse};
+use client::{Client, Failure, REPLY_TIMEOUT};
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};

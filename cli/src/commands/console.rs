@@ -1,11 +1,10 @@
 //! `paceline console`
 
 use super::Context;
-use crate::client::DaemonOptions;
-use crate::console::{Console, ShownCluster};
-use crate::failure::Failure;
+use client::{DaemonOptions, Failure};
 use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use screens::console::{Console, ShownCluster};
 use std::net::{Ipv4Addr, TcpListener};
 use std::os::fd::AsFd;
 

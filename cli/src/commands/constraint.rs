@@ -2,7 +2,7 @@
 
 use super::Context;
 use super::edit::{EditOptions, ShowOptions, edit_config};
-use crate::failure::Failure;
+use client::Failure;
 use config_edit::FileChange;
 use std::ffi::OsString;
 

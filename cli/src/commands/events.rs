@@ -1,10 +1,9 @@
 //! `paceline events`
 
 use super::Context;
-use crate::failure::Failure;
-use crate::output::Style;
-use crate::render;
 use api::control::EventQuery;
+use client::{Failure, Style};
+use screens::render;
 use std::time::Duration;
 
 /// Time without an event after which all stored events count as received.

@@ -4,13 +4,12 @@
 use super::Context;
 use super::job::show_job;
 use super::source::SituationSource;
-use crate::failure::Failure;
-use crate::render::explanation::wrap_explanation;
-use crate::render::status::format_failures;
-use crate::render::time::Clock;
-use api::summary::ResourceSummary;
-use scheduler::explain::{PartExplanation, explain};
+use client::Failure;
+use scheduler::explain::explain;
 use scheduler::report::text::describe_action;
+use screens::render::explanation::{add_wait, wrap_explanation};
+use screens::render::status::format_failures;
+use screens::render::time::Clock;
 
 #[derive(clap::Args, Debug)]
 #[command(arg = asked())]
@@ -74,38 +73,4 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         context.output.print(&format_failures(status, &Clock::system(), context.output.paint));
     }
     Ok(())
-}
-
-/// Corrects the decision if the DC holds the start back, or cannot confirm the stop. The scheduler does not know this.
-pub(crate) fn add_wait(part: &mut PartExplanation, resources: &[ResourceSummary]) {
-    let name = part.resource.split(':').next();
-    let Some(own) = resources.iter().find(|it| Some(it.name.base_name()) == name) else { return };
-    let Some(why) = &own.wait_reason else { return };
-    if api::health::has_unconfirmed_stop(own) {
-        part.decision = format!("may still run: {why}");
-    } else if part.wanted.as_ref().is_some_and(|node| !part.runs_on.contains(node)) {
-        part.decision = format!("must wait: {why}");
-        part.nodes.iter_mut().for_each(|it| it.held |= it.chosen && !it.runs);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_start_that_must_wait_is_not_announced() {
-        let mut resources: Vec<ResourceSummary> =
-            serde_json::from_value(crate::overview::examples::healthy()["resources"].take()).unwrap();
-        resources[0].wait_reason = Some("the secret pw is missing".to_owned());
-        for (runs_on, expected) in [(vec![], "must wait: the secret pw is missing"), (vec!["beta"], "starts")] {
-            let part = serde_json::json!({
-                "resource": resources[0].name, "runs_on": runs_on, "role_now": "Stopped", "wanted": "beta",
-                "role": "Started", "decision": "starts on beta", "nodes": [],
-            });
-            let mut part: PartExplanation = serde_json::from_value(part).unwrap();
-            add_wait(&mut part, &resources);
-            assert!(part.decision.starts_with(expected), "{}", part.decision);
-        }
-    }
 }

@@ -10,14 +10,13 @@ use super::question::Subject;
 use super::run_options::{RunOptions, never_asks, wait_for_node};
 use super::settle::{ExpectedResult, wait_and_check};
 use super::{Context, outage};
-use crate::client::{Client, REPLY_TIMEOUT};
-use crate::failure::Failure;
-use crate::render;
 use api::Readiness;
 use api::control::{ControlRequest, ControlResponse, EventQuery};
 use api::event::EventKind;
+use client::{Client, Failure, FencingState, request_dry_run};
 use config::NodeId;
-use fencing::{FencingPurpose, FencingRequest as Open, HistoryEntry};
+use fencing::FencingPurpose;
+use screens::render;
 use std::time::{Duration, Instant};
 
 /// Maximum time that the command waits for fencing. The cluster continues to try afterwards.
@@ -109,7 +108,7 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
         FencingCommand::On { target, how } => {
             let mut client = context.connect()?;
             if how.dry_run {
-                outage::request_dry_run(&mut client, &ControlRequest::SwitchOn { node: target.clone() })?;
+                request_dry_run(&mut client, &ControlRequest::SwitchOn { node: target.clone() })?;
                 return context.end_dry_run(&format!("switch {target} on; services may move there when it has joined"));
             }
             switch_on(&mut client, &target, context)?;
@@ -151,22 +150,6 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
 
 fn format_readiness(readiness: &[Readiness], context: &Context<'_>) -> String {
     render::fencing::format_readiness(readiness, &render::time::Clock::system(), context.output.paint)
-}
-
-/// State of fencing in the cluster.
-pub(crate) struct FencingState {
-    open: Vec<Open>,
-    pub(crate) history: Vec<HistoryEntry>,
-    pub(crate) readiness: Vec<Readiness>,
-}
-
-impl FencingState {
-    pub(crate) fn request(client: &mut Client) -> Result<FencingState, Failure> {
-        match client.request(&ControlRequest::Fencing, REPLY_TIMEOUT)? {
-            ControlResponse::Fencing { open, history, readiness } => Ok(FencingState { open, history, readiness }),
-            other => Err(Failure::unexpected(&other)),
-        }
-    }
 }
 
 /// Fences a node and waits for the result.

@@ -2,10 +2,10 @@
 //! definitions of the commands, of the cluster file and of the interface.
 
 use super::{CommandLine, Context};
-use crate::failure::Failure;
 use api::control::describe_interface;
 use clap::CommandFactory;
 use clap_complete::Shell;
+use client::Failure;
 use std::path::{Path, PathBuf};
 
 /// File name of the manual page for the cluster file.

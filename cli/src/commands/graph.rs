@@ -2,8 +2,8 @@
 
 use super::Context;
 use super::source::SituationSource;
-use crate::failure::Failure;
-use crate::picture::Picture;
+use client::Failure;
+use screens::picture::Picture;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {

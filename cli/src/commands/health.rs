@@ -1,8 +1,8 @@
 //! `paceline health`
 
 use super::Context;
-use crate::render::health::check_health;
 use api::health::{Health, sorted_problems};
+use screens::render::health::check_health;
 use serde_json::json;
 
 /// Exit status of a check plugin for an unknown state.

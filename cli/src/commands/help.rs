@@ -1,7 +1,7 @@
 //! Sections of `--help`, by task. clap itself lists subcommands only under one heading.
 
-use crate::render::text::wrap;
 use clap::Command;
+use screens::render::text::wrap;
 
 /// Heading, and the names of its commands.
 type Section = (&'static str, &'static str);

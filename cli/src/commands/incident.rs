@@ -1,15 +1,11 @@
 //! `paceline incident`
 
 use super::Context;
-use crate::client::{Client, REPLY_TIMEOUT};
-use crate::failure::Failure;
-use crate::render::incident;
-use crate::render::time::Clock;
-use crate::render::timeline::format_timeline;
-use api::control::{ControlRequest, ControlResponse};
-use api::event::{Event, EventKind, IncidentId};
-use api::incident::missed::merge_incidents;
-use api::incident::{Incident, incidents};
+use api::event::IncidentId;
+use client::{Failure, all_incidents};
+use screens::render::incident;
+use screens::render::time::Clock;
+use screens::render::timeline::format_timeline;
 use std::str::FromStr;
 
 #[derive(clap::Args, Debug)]
@@ -35,20 +31,6 @@ impl FromStr for IncidentSelector {
 
     fn from_str(text: &str) -> Result<IncidentSelector, String> {
         if text == "last" { Ok(IncidentSelector::Last) } else { text.parse().map(IncidentSelector::One) }
-    }
-}
-
-/// Returns the incidents in the `events` of a node, and those that it has missed. If other nodes may know more, also
-/// returns the start of its daemon, in milliseconds since 1970.
-pub(crate) fn all_incidents(client: &mut Client, events: Vec<Event>) -> (Vec<Incident>, Option<u64>) {
-    let start = events.iter().rfind(|event| event.kind == EventKind::DaemonStarted).map(|event| event.wall_ms);
-    let own = incidents(events);
-    match start.map(|_| client.request(&ControlRequest::MissedIncidents, REPLY_TIMEOUT)) {
-        Some(Ok(ControlResponse::MissedIncidents { incidents, silent })) => {
-            (merge_incidents(own, incidents.to_vec()), start.filter(|_| !silent.is_empty()))
-        }
-        // Old daemons, reports and nodes without a connection cannot reply to this.
-        _ => (own, start),
     }
 }
 

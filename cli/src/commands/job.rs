@@ -3,14 +3,13 @@
 use super::Context;
 use super::run_options::{RunOptions, never_asks};
 use super::settle::ExpectedResult;
-use crate::client::{Client, REPLY_TIMEOUT};
-use crate::failure::Failure;
-use crate::render::job::{format_job, format_jobs};
-use crate::render::text::clean;
-use crate::render::time::Clock;
 use api::JobRun;
 use api::control::{ControlRequest, EventQuery};
+use client::{Client, Failure, REPLY_TIMEOUT};
 use config::JobId;
+use screens::render::job::{format_job, format_jobs};
+use screens::render::text::clean;
+use screens::render::time::Clock;
 
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum JobCommand {

@@ -1,8 +1,8 @@
 //! `paceline link status`
 
 use super::Context;
-use crate::failure::Failure;
-use crate::render::ring;
+use client::Failure;
+use screens::render::ring;
 
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum LinkCommand {

@@ -2,15 +2,13 @@
 
 use super::Context;
 use super::period::ListOptions;
-use crate::client::{DaemonOptions, News, follow_cluster};
-use crate::failure::{Exit, Failure};
-use crate::output::{Output, Style};
-use crate::render::text::clean;
-use crate::render::time::{Clock, wall_ms};
 use api::join_names;
 use api::query::{LogEntry, LogQuery, Period};
 use api::summary::Summary;
+use client::{DaemonOptions, Exit, Failure, News, Output, Style, follow_cluster, wall_ms};
 use config::{NodeId, ResourceId};
+use screens::render::text::clean;
+use screens::render::time::Clock;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::mpsc::{SyncSender, sync_channel};
 use std::sync::{Arc, Weak};

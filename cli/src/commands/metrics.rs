@@ -1,16 +1,12 @@
 //! `paceline metrics`
 
 use super::Context;
-use super::fencing::FencingState;
-use super::incident::all_incidents;
-use crate::client::{Client, REPLY_TIMEOUT};
-use crate::failure::Failure;
 use crate::http::{PageRequest, serve_pages};
-use crate::render::metrics::{EventFigures, Reading, format_metrics};
-use crate::render::time::wall_ms;
 use api::control::{ControlRequest, ControlResponse, EventQuery};
 use api::event::EventKind;
+use client::{Client, Failure, FencingState, REPLY_TIMEOUT, all_incidents, wall_ms};
 use hyper::{StatusCode, Uri};
+use screens::render::metrics::{EventFigures, Reading, format_metrics};
 use serde_json::{Value, json};
 use std::net::{SocketAddr, TcpListener};
 use std::sync::atomic::{AtomicBool, Ordering};

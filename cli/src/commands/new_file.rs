@@ -2,8 +2,7 @@
 
 use super::question::Subject;
 use super::run_options::RunOptions;
-use crate::client::Client;
-use crate::failure::Failure;
+use client::{Client, Failure};
 use nix::unistd::{AccessFlags, access};
 use std::path::Path;
 use std::{fs, io};

@@ -5,9 +5,9 @@ use super::edit::{EditOptions, edit_config};
 use super::run_options::RunOptions;
 use super::settle::ExpectedResult;
 use super::{Context, attribute, outage};
-use crate::failure::Failure;
 use api::OverrideEdit;
 use api::control::{ControlRequest, PreviewCommand};
+use client::{Failure, online_mode};
 use config::{NodeId, NodeMode};
 use config_edit::FileChange;
 
@@ -122,9 +122,4 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
         &done,
         args.how.wait.then_some(expected),
     )
-}
-
-/// Returns the override that puts a node online. It needs one only if the cluster file sets another mode.
-pub(crate) fn online_mode(config: &config::Config, node: &NodeId) -> Option<NodeMode> {
-    config.nodes.get(node).filter(|node| node.standby || node.maintenance).map(|_| NodeMode::Online)
 }

@@ -2,15 +2,13 @@
 
 use super::Context;
 use super::question::Subject;
-use crate::client::{Client, REPLY_TIMEOUT};
-use crate::failure::Failure;
-use crate::render;
-use crate::render::text::wrap;
 use api::control::{ControlRequest, ControlResponse, Outage, OutageKind, PlannedAction, Preview, PreviewCommand};
 use api::summary::{NodeCondition, NodeSummary};
+use client::{Client, Failure, REPLY_TIMEOUT, is_disabled_in_file, request_dry_run};
 use config::written::Resource;
-use config::written::possible_values;
-use config::{Config, NodeId, ResourceId, Role};
+use config::{Config, NodeId, ResourceId};
+use screens::render;
+use screens::render::text::wrap;
 use std::collections::BTreeSet;
 
 /// Returns the effects that a command would have.
@@ -145,14 +143,6 @@ fn confirm_actions(client: &mut Client, title: &str, actions: &[&PlannedAction])
     }
 }
 
-/// Returns the effects that a request would have. Fails if the cluster would refuse it.
-pub(crate) fn request_dry_run(client: &mut Client, request: &ControlRequest) -> Result<Preview, Failure> {
-    match client.request(&request.clone().into_dry_run(), REPLY_TIMEOUT)? {
-        ControlResponse::Preview(preview) => Ok(preview),
-        other => Err(Failure::unexpected(&other)),
-    }
-}
-
 /// Shows the effects that a request would have. Fails if the cluster would refuse it.
 pub(super) fn show_preview(
     client: &mut Client,
@@ -181,12 +171,6 @@ pub(super) fn avoidance_hints(outages: &[Outage], config: &Config) -> Vec<String
         ways.extend(way.filter(|way| !ways.contains(way)));
     }
     ways
-}
-
-/// Returns `true` if the cluster file disables a resource, always or at certain times.
-pub(super) fn is_disabled_in_file(config: &Config, resource: &str) -> bool {
-    let chain = config.written.chain(resource).unwrap_or_default();
-    possible_values(&config.written, &chain, |meta| meta.target_role).contains(&Some(Role::Stopped))
 }
 
 fn stop_alone_hint(resource: &str, group: &Resource) -> String {

@@ -1,7 +1,6 @@
 //! Translates the words of `pcs` scripts: forms of older releases, and settings that `config import` also replaces.
 
-use crate::failure::Failure;
-use crate::output::Output;
+use client::{Failure, Output};
 use config::pacemaker_value::parse_interval;
 use config_edit::FileChange;
 use std::ffi::OsString;

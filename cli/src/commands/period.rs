@@ -1,7 +1,7 @@
 //! Options `--since` and `--until`.
 
-use crate::failure::Failure;
 use api::query::Period;
+use client::Failure;
 use jiff::civil::{DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};

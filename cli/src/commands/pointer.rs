@@ -1,8 +1,8 @@
 //! Commands that users know from other programs. Those that only read work; all others name the right command.
 
 use super::CommandLine;
-use crate::failure::Failure;
 use clap::CommandFactory;
+use client::Failure;
 use std::ffi::OsString;
 
 /// Words that are no command, and those that replace them.

@@ -1,8 +1,6 @@
 //! All questions for confirmation. Each names the host and the cluster, because operators have several terminals open.
 
-use crate::client::Client;
-use crate::failure::Failure;
-use crate::output::print_error_text;
+use client::{Client, Failure, print_error_text};
 use std::io::{IsTerminal, stdin};
 use std::path::Path;
 

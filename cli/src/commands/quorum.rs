@@ -3,14 +3,12 @@
 use super::Context;
 use super::question::Subject;
 use super::run_options::RunOptions;
-use crate::client::REPLY_TIMEOUT;
-use crate::failure::Failure;
-use crate::output::print_error_text;
-use crate::render::quorum::{self, QuorumState};
-use crate::render::time::Clock;
 use api::control::{ControlRequest, ControlResponse};
 use api::join_names;
+use client::{Failure, REPLY_TIMEOUT, print_error_text};
 use config::NodeId;
+use screens::render::quorum::{self, QuorumState};
+use screens::render::time::Clock;
 use std::collections::BTreeSet;
 
 /// Text that the user must type to confirm.

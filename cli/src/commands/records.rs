@@ -2,12 +2,11 @@
 
 use super::Context;
 use super::period::ListOptions;
-use crate::client::Collected;
-use crate::failure::Failure;
-use crate::render::text::{clean, wrap};
-use crate::render::time::Clock;
 use api::audit::{AuditRecord, AuditResult};
 use api::query::Decision;
+use client::{Collected, Failure};
+use screens::render::text::{clean, wrap};
+use screens::render::time::Clock;
 use serde::Serialize;
 
 #[derive(clap::Args, Debug)]

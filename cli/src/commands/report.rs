@@ -1,16 +1,17 @@
 //! `paceline report`
 
+mod secrets;
+
 use super::Context;
 use super::period::PeriodOptions;
-use crate::archive::Writer;
-use crate::client::{Client, Collected, NodeLog, REPLY_TIMEOUT};
-use crate::failure::{Exit, Failure};
-use crate::render::time::wall_ms;
-use crate::report::{AUDIT_FILE, DECISIONS_FILE, EVENTS_FILE, REPLY_FILES, Secrets, decision_file};
 use api::audit::AuditRecord;
 use api::control::ControlResponse;
 use api::query::{Decision, LogQuery, Period};
+use client::archive::Writer;
+use client::report::{AUDIT_FILE, DECISIONS_FILE, EVENTS_FILE, REPLY_FILES, decision_file};
+use client::{Client, Collected, Exit, Failure, NodeLog, REPLY_TIMEOUT, wall_ms};
 use jiff::Timestamp;
+use secrets::Secrets;
 use serde::Serialize;
 use std::fs;
 use std::io;
@@ -258,6 +259,6 @@ fn describe_system(node: &str) -> String {
         system.trim_matches('"'),
         read("/proc/sys/kernel/osrelease").trim(),
         up.split('.').next().unwrap_or_default(),
-        crate::render::time::log_timestamp()
+        client::log_timestamp()
     )
 }

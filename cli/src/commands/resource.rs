@@ -8,16 +8,15 @@ use super::edit::{EditOptions, edit_config};
 use super::run_options::{RunOptions, always_waits, never_asks};
 use super::settle::ExpectedResult;
 use super::{Context, outage};
-use crate::client::Client;
-use crate::failure::Failure;
-use crate::render;
-use crate::render::time::Clock;
 use api::control::{CallReport, ControlRequest, ControlResponse, PreviewCommand};
 use api::summary::{ResourceSummary, Summary};
 use api::{OverrideEdit, ResourceList, join_names};
+use client::{Client, Failure, enabling_role, request_dry_run};
 use config::{Config, NodeId, OperationName, ResourceId, TargetRole};
 use config_edit::FileChange;
 use resource_agents::Outcome;
+use screens::render;
+use screens::render::time::Clock;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -320,11 +319,6 @@ fn runs_unless_disabled(status: &Summary, resource: &ResourceId) -> ExpectedResu
     ExpectedResult::Changed { names: parts.iter().map(|it| it.name.to_string()).collect(), stops_others: false }
 }
 
-/// Returns the override that enables a resource. It needs one only if the cluster file disables it.
-pub(crate) fn enabling_role(config: &Config, resource: &str) -> Option<TargetRole> {
-    outage::is_disabled_in_file(config, resource).then_some(TargetRole::Started)
-}
-
 /// Names the parts of enabled resources that are still disabled, such as single members of a group.
 fn warn_of_disabled(enabled: &[ResourceId], client: &mut Client, context: &Context<'_>) -> Result<(), Failure> {
     let status = client.request_status()?;
@@ -397,7 +391,7 @@ fn run_agent(
     };
     let request = ControlRequest::RunAgent { resource: resource.clone(), operation };
     if how.dry_run {
-        outage::request_dry_run(client, &request)?;
+        request_dry_run(client, &request)?;
         return context.end_dry_run(&format!("{} {resource} on {}", operation.as_str(), client.request_node_name()?));
     }
     let report = match client.request(&request, CALL_TIMEOUT)? {

@@ -2,11 +2,10 @@
 
 use super::settle::{ExpectedResult, wait_and_check};
 use super::{Context, WAIT_TIMEOUT, outage};
-use crate::client::Client;
-use crate::failure::{Exit, Failure};
 use api::control::ControlRequest;
 use api::summary::Summary;
 use clap::Arg;
+use client::{Client, Exit, Failure};
 use config::NodeId;
 use std::time::{Duration, Instant};
 

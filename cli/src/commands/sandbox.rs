@@ -4,17 +4,15 @@ use super::Context;
 use super::new_file::expect_writable;
 use super::run_options::{RunOptions, always_waits, never_asks, poll, wait_for_node};
 use super::settle::{ExpectedResult, wait_and_check};
-use crate::client::{Client, DaemonOptions, NOT_RUNNING};
 use crate::cluster_file::ClusterFile;
-use crate::failure::Failure;
-use crate::output::Style;
-use crate::render::text::{cell, max_width};
-use crate::sandbox::adapt::{ClusterText, example_file};
-use crate::sandbox::launch::{self, StartOptions};
-use crate::sandbox::layout::Layout;
-use crate::sandbox::{machine, switch};
 use api::format_count;
+use client::sandbox::Layout;
+use client::{Client, DaemonOptions, Failure, NOT_RUNNING, Style};
 use config::NodeId;
+use sandbox::adapt::{ClusterText, example_file};
+use sandbox::launch::{self, StartOptions};
+use sandbox::{machine, switch};
+use screens::render::text::{cell, max_width};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -313,7 +311,7 @@ fn start_sandbox(
         Some(summary) => {
             format!(
                 "are one cluster after {}, DC {}",
-                crate::render::time::format_span(started.elapsed()),
+                screens::render::time::format_span(started.elapsed()),
                 dc_name(summary)
             )
         }

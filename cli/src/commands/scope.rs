@@ -1,8 +1,7 @@
 //! Refuses connection options that a command cannot honor, before the command does anything.
 
-use crate::client::DaemonOptions;
-use crate::failure::Failure;
 use clap::ArgMatches;
+use client::{DaemonOptions, Failure};
 
 /// Place where a command works, apart from the daemon that it connects to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,15 +2,13 @@
 
 use super::Context;
 use super::run_options::{RunOptions, always_waits, never_asks};
-use crate::client::{Client, REPLY_TIMEOUT};
-use crate::failure::Failure;
-use crate::output::print_error_text;
-use crate::render::text::wrap;
 use api::control::{ControlRequest, ControlResponse};
 use api::{SecretReport, join_names};
-use config::{Config, MAX_SECRET, SecretId, SecretUser, SecretValue, SecretValues};
+use client::{Client, Failure, REPLY_TIMEOUT, print_error_text};
+use config::{MAX_SECRET, SecretId, SecretUser, SecretValue, SecretValues};
 use resource_agents_io::SecretKey;
 use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
+use screens::render::text::wrap;
 use std::fs::File;
 use std::io::{self, IsTerminal, Read, stdin};
 use std::path::{Path, PathBuf};
@@ -164,13 +162,4 @@ pub(super) fn request_values(client: &mut Client) -> Result<SecretValues, Failur
         }
         other => Err(Failure::unexpected(&other)),
     }
-}
-
-/// Refuses the first file of a cluster if it refers to a secret.
-pub(crate) fn expect_no_secrets(config: &Config) -> Result<(), Failure> {
-    let Some((name, user)) = config.secret_uses().pop_first() else { return Ok(()) };
-    Err(Failure::refused(format!(
-        "no cluster was created: the {user} refers to the secret {name}, which does not exist"
-    ))
-    .hint(format!("start without this reference, and add it after: paceline secret set {name}")))
 }

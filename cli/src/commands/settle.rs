@@ -1,13 +1,10 @@
 //! Checks the result of a change for `--wait`: waits until the cluster is idle, then checks the status.
 
-use super::source::running_situation;
 use super::{Context, WAIT_TIMEOUT};
-use crate::client::Client;
-use crate::failure::Failure;
-use crate::render::time::wall_ms;
 pub(super) use api::ExpectedResult;
 use api::control::EventQuery;
 use api::summary::{ClusterActivity, ResourceSummary, Summary};
+use client::{Client, Failure, running_situation, wall_ms};
 use std::time::{Duration, Instant};
 
 /// Timeout for the local node to join the cluster.
@@ -48,7 +45,7 @@ pub(super) fn wait_and_check(
     expected: &ExpectedResult,
     before: &Summary,
 ) -> Result<(), Failure> {
-    client.reply_timeout = crate::client::BUSY_REPLY_TIMEOUT;
+    client.reply_timeout = client::BUSY_REPLY_TIMEOUT;
     follow_procedures(client, context)?;
     let after = await_promotions(client, context, |after| expected.differences(before, after).is_empty())?;
     let mut complaints = expected.differences(before, &after);

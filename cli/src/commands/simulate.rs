@@ -2,12 +2,12 @@
 
 use super::Context;
 use super::source::SituationSource;
-use crate::failure::Failure;
-use crate::render::text::wrap_hanging;
+use client::Failure;
 use scheduler::audit::audit;
 use scheduler::report::{dot, json, text};
 use scheduler::simulate::simulate;
 use scheduler::situation::Situation;
+use screens::render::text::wrap_hanging;
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;

@@ -1,12 +1,9 @@
 //! Reads a situation from the running cluster, a CIB, a saved situation or a cluster file, and injects changes.
 
 use super::Context;
-use crate::client::{Client, REPLY_TIMEOUT};
 use crate::cluster_file::ClusterFile;
-use crate::failure::Failure;
-use crate::render::time::wall_ms;
-use api::control::{ControlRequest, ControlResponse};
 use api::query::DecisionId;
+use client::{Client, Failure, running_situation, wall_ms};
 use scheduler::check::{with_healthy_agents, with_promotion_offered};
 use scheduler::injection::Injection;
 use scheduler::loss::simulate_until_idle;
@@ -201,15 +198,6 @@ pub(super) fn assume_promotion(situation: &Situation, context: &Context<'_>) -> 
 
 /// Hint if no cluster runs here.
 const OTHER_SOURCES: &str = "to use another source: --config FILE, --cib FILE or --state FILE";
-
-/// Returns the situation of the running cluster, as the connected daemon sees it.
-pub(crate) fn running_situation(client: &mut Client) -> Result<Situation, Failure> {
-    match client.request(&ControlRequest::Situation, REPLY_TIMEOUT)? {
-        ControlResponse::Situation { situation } => serde_json::from_value(situation)
-            .map_err(|error| Failure::refused("cannot read the daemon's situation").because(error)),
-        other => Err(Failure::unexpected(&other)),
-    }
-}
 
 /// Returns the situation in which a decision was made, with its secrets if the user may see them.
 fn past_situation(client: &mut Client, id: &DecisionId, context: &Context<'_>) -> Result<Situation, Failure> {

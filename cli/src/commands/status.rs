@@ -2,13 +2,12 @@
 
 use super::Context;
 use super::wait::{STATES_HINT, find_parts, is_state};
-use crate::client::{DaemonOptions, News, follow_cluster};
-use crate::failure::Failure;
-use crate::overview::state_label;
-use crate::render::status::{StatusSection, format_status};
-use crate::render::time::Clock;
 use api::health::is_down;
 use api::summary::Summary;
+use client::{DaemonOptions, Failure, News, follow_cluster};
+use screens::render::status::{StatusSection, format_status};
+use screens::render::time::Clock;
+use screens::state_label;
 
 /// Exit status if a named node or resource is down.
 const DOWN: u8 = 5;
@@ -161,6 +160,11 @@ impl Args {
 }
 
 #[cfg(test)]
+#[path = "../../screens/src/overview/examples/statuses.rs"]
+#[expect(dead_code, reason = "the tests of the screens use the other statuses")]
+mod statuses;
+
+#[cfg(test)]
 mod tests {
     use super::*;
 
@@ -178,7 +182,7 @@ mod tests {
 
     #[test]
     fn a_state_selects_the_rows_that_show_it() {
-        use crate::overview::examples::{fencing_fails, no_quorum};
+        use statuses::{fencing_fails, no_quorum};
         for (status, down) in [(fencing_fails(), 3), (no_quorum(), 0)] {
             let mut summary: Summary = serde_json::from_value(status).expect("a summary");
             let state = vec!["down".to_owned()];
@@ -190,15 +194,15 @@ mod tests {
 
     #[test]
     fn a_clone_without_its_primary_is_down_since_an_unknown_time() {
-        let mut summary: Summary = serde_json::from_value(crate::overview::examples::healthy()).expect("a summary");
+        let mut summary: Summary = serde_json::from_value(statuses::healthy()).expect("a summary");
         let db = summary.resources.iter_mut().find(|it| it.wanted.promoted > 0).expect("a promotable clone");
         (db.promoted, db.lacks_promoted) = (Vec::new(), true);
         db.instances.iter_mut().for_each(|it| it.promoted = false);
         let names = vec![db.name.to_string()];
         let args = Args { names, state: Vec::new(), section: Vec::new(), watch: false, json: false };
         assert!(!args.select(&mut summary).expect("a known name"));
-        let clock = crate::overview::examples::clock();
-        let text = format_status(&summary, &[StatusSection::Resources], &clock, crate::output::Paint(false));
+        let clock = Clock::system().at(statuses::NOW);
+        let text = format_status(&summary, &[StatusSection::Resources], &clock, client::Paint(false));
         assert!(text.contains("DOWN") && !text.contains(" for "), "{text}");
     }
 

@@ -4,17 +4,16 @@ use super::Context;
 use super::question::Subject;
 use super::run_options::RunOptions;
 use super::settle::ExpectedResult;
-use super::source::running_situation;
-use crate::failure::Failure;
-use crate::render::text::{clean, wrap};
 use api::control::ControlRequest;
 use api::risk::RiskKind;
 use api::summary::{ResourceCondition, Summary};
 use api::{OverrideEdit, TicketEdit};
+use client::{Failure, running_situation};
 use config::TicketConstraint;
 use config::written::Origin;
 use scheduler::role::Role;
 use scheduler::situation::{LossPolicy, Situation};
+use screens::render::text::{clean, wrap};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(clap::Subcommand, Debug)]

@@ -2,12 +2,12 @@
 
 use super::Context;
 use crate::cluster_file::ClusterFile;
-use crate::failure::Failure;
 use crate::installed::AgentCheck;
-use crate::render::problems::count_problems;
 use api::format_count;
+use client::Failure;
 use config::Config;
 use config::written::ResourceKind;
+use screens::render::problems::count_problems;
 use std::path::PathBuf;
 
 #[derive(clap::Args, Debug)]

@@ -1,9 +1,8 @@
 //! `paceline wait`
 
 use super::Context;
-use crate::client::{News, follow_cluster};
-use crate::failure::Failure;
 use api::summary::{NodeCondition, ResourceCondition, ResourceSummary, Summary};
+use client::{Failure, News, follow_cluster};
 use config::{NameError, NodeId, ResourceId, parse_duration};
 use std::sync::mpsc::channel;
 use std::time::{Duration, Instant};

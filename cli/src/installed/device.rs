@@ -36,7 +36,7 @@ pub(super) fn check_devices(
     let installed = scan::fence_agents(&fence_directories()).unwrap_or_default();
     let is_known = |device: &Device| before.and_then(|old| old.devices.get(&device.name)) == Some(device);
     let is_asked = |device: &&Device| {
-        ![WATCHDOG, crate::sandbox::fence::AGENT_NAME].contains(&device.agent.as_str()) && !is_known(device)
+        ![WATCHDOG, sandbox::fence::AGENT_NAME].contains(&device.agent.as_str()) && !is_known(device)
     };
     let devices: Vec<&Device> = config.devices.values().filter(is_asked).collect();
     let mut found = Vec::new();

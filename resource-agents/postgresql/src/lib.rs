@@ -1,4 +1,4 @@
-//! Decisions of the agent `postgresql`. Its I/O is in `cli/src/postgresql`.
+//! Decisions of the agent `postgresql`. Its I/O is in `io/`.
 //!
 //! # Why a promotion loses no acknowledged write
 //!

@@ -1,9 +1,8 @@
 //! `paceline agent test`: checks on this host, without a cluster, that an agent works as a cluster requires.
 
 use crate::commands::Context;
-use crate::failure::Failure;
 use crate::installed::ocf_root;
-use crate::output::Style;
+use client::{Failure, Style};
 use config::{AgentRef, NodeId, OperationName, ResourceId, format_duration};
 use resource_agents::call::{InvocationOrTask, prepare_operation, verdict};
 use resource_agents::{Metadata, Operation, Outcome};

@@ -2,10 +2,10 @@
 
 use super::join::parse_document;
 use crate::commands::Context;
-use crate::failure::Failure;
 use api::control::ControlRequest;
 use api::risk::RiskKind;
 use api::summary::Summary;
+use client::Failure;
 use membership_io::JoinReply;
 use std::time::{Duration, Instant};
 use toml_edit::{Item, Table, value};

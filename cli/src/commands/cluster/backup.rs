@@ -3,17 +3,16 @@
 
 use super::machine::HostOptions;
 use super::{create_private_dir, write_private_file};
-use crate::archive::{Writer, unpack};
-use crate::client::REPLY_TIMEOUT;
 use crate::commands::Context;
 use crate::commands::new_file::{confirm_path, write_atomically};
 use crate::commands::question::{Subject, host_name};
 use crate::commands::run_options::RunOptions;
 use crate::commands::secret::{request_secrets, request_values};
-use crate::failure::Failure;
 use api::control::{ControlRequest, ControlResponse};
 use api::{Founding, FoundingMark};
 use certificates::Role;
+use client::archive::{Writer, unpack};
+use client::{Failure, REPLY_TIMEOUT};
 use config::SecretValues;
 use membership_io::Authority;
 use resource_agents_io::SecretKey;

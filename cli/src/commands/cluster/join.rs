@@ -3,14 +3,13 @@
 
 use super::machine::{self, HostOptions};
 use super::{arbiter, keys, path};
-use crate::client::{Client, REPLY_TIMEOUT};
 use crate::commands::Context;
 use crate::commands::run_options::RunOptions;
-use crate::failure::Failure;
 use api::ConfigBase;
 use api::control::{ControlRequest, ControlResponse};
 use api::summary::NodeCondition;
 use certificates::Role;
+use client::{Client, Failure, REPLY_TIMEOUT};
 use config::{Config, NodeId, parse_duration};
 use membership_io::{Invitation, InvitationText, JoinReply, JoinRequest, KeyFiles, PrivateKey};
 use std::net::{IpAddr, SocketAddr};

@@ -1,18 +1,15 @@
 //! `paceline cluster keys`: shows and revokes certificates, and replaces keys before the daemons do it by themselves.
 
-use crate::client::Client;
 use crate::commands::Context;
-use crate::commands::outage::request_dry_run;
 use crate::commands::run_options::{RunOptions, always_waits, never_asks};
 use crate::commands::settle::ExpectedResult;
-use crate::failure::Failure;
-use crate::render::text::{cell, clean, wrap};
-use crate::render::time::wall_ms;
 use api::control::{CertificateReport, ControlRequest, KeyChange, KeysReport, Revocation};
 use api::join_names;
 use api::risk::RiskKind;
+use client::{Client, Failure, request_dry_run, wall_ms};
 use config::NodeId;
 use membership_io::{Authority, IdentityError};
+use screens::render::text::{cell, clean, wrap};
 use std::path::Path;
 use std::time::{Duration, Instant};
 

@@ -1,14 +1,13 @@
 //! Sets up the host on which `cluster init NAME`, `cluster join` or `cluster restore` runs.
 
-use crate::client::Client;
 use crate::commands::cluster::unit::{STATE, expect_unit, systemctl};
 use crate::commands::cluster::{create_private_dir, local_file, pacemaker, write_private_file};
 use crate::commands::new_file::expect_writable;
 use crate::commands::question::host_name;
 use crate::commands::run_options::{RunOptions, wait_for_node};
 use crate::commands::{Context, doctor};
-use crate::failure::Failure;
 use api::FoundingMark;
+use client::{Client, Failure};
 use config::NodeId;
 use membership_io::KeyFiles;
 use std::net::{IpAddr, UdpSocket};

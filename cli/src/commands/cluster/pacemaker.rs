@@ -6,10 +6,9 @@ mod state;
 
 use super::machine::START_TIMEOUT;
 use super::write_private_file;
-use crate::client::Client;
 use crate::commands::Context;
-use crate::failure::Failure;
 use api::control::ControlRequest;
+use client::{Client, Failure};
 use config::{Config, NodeId, ResourceId};
 use resource_agents_io::EscapedProcesses;
 use scheduler::situation::Situation;

@@ -2,19 +2,18 @@
 
 use super::restart::reconnect;
 use super::unit::expect_start_at_boot;
-use crate::client::Client;
-use crate::commands::outage::{confirm_command, request_dry_run, request_preview, show_preview};
+use crate::commands::outage::{confirm_command, request_preview, show_preview};
 use crate::commands::question::Subject;
 use crate::commands::run_options::RunOptions;
 use crate::commands::settle::request_status_once_joined;
 use crate::commands::{Context, WAIT_TIMEOUT};
-use crate::failure::Failure;
-use crate::render::plan::format_downtime;
-use crate::render::text::wrap;
-use crate::sandbox::layout::Layout;
 use api::control::{ControlRequest, ControlResponse, OutageKind, PreviewCommand, RebootAction};
 use api::summary::Summary;
+use client::sandbox::Layout;
+use client::{Client, Failure, request_dry_run};
 use config::NodeId;
+use screens::render::plan::format_downtime;
+use screens::render::text::wrap;
 use std::time::Duration;
 
 /// Interval between checks of the progress.

@@ -1,17 +1,16 @@
 //! `paceline cluster restart` and `paceline cluster upgrade`: the two steps after a new release was installed.
 
 use super::machine::connect_after_start;
-use crate::client::{Client, REPLY_TIMEOUT};
 use crate::commands::question::Subject;
 use crate::commands::run_options::RunOptions;
 use crate::commands::settle::request_status_once_joined;
-use crate::commands::{Context, WAIT_TIMEOUT, outage};
-use crate::failure::Failure;
-use crate::render::text::wrap;
+use crate::commands::{Context, WAIT_TIMEOUT};
 use api::JobRun;
 use api::control::{ControlRequest, ControlResponse};
 use api::summary::{InstanceSummary, ResourceCondition, ResourceSummary, Summary};
+use client::{Client, Failure, REPLY_TIMEOUT, request_dry_run};
 use config::{NodeId, ResourceId};
+use screens::render::text::wrap;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
@@ -68,10 +67,8 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
     }
     if args.how.dry_run {
         for node in &left {
-            let preview = outage::request_dry_run(
-                &mut client,
-                &ControlRequest::RestartDaemon { node: node.clone(), wait: true },
-            )?;
+            let preview =
+                request_dry_run(&mut client, &ControlRequest::RestartDaemon { node: node.clone(), wait: true })?;
             preview
                 .awaited_jobs
                 .keys()

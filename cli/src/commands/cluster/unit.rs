@@ -1,17 +1,16 @@
 //! `paceline cluster start`, `stop`, `enable`, `disable` and `destroy`: control the daemons of nodes.
 
-use crate::client::Client;
 use crate::commands::question::{NODE_DIRECTORY, Subject, host_name};
 use crate::commands::run_options::{RunOptions, poll};
 use crate::commands::settle::{ExpectedResult, wait_and_check};
 use crate::commands::{Context, outage};
-use crate::failure::Failure;
-use crate::render::plan::NO_QUORUM;
 use api::control::{ControlRequest, PreviewCommand};
 use api::join_names;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, Summary};
+use client::{Client, Failure};
 use config::NodeId;
 use nix::poll::{PollFd, PollFlags};
+use screens::render::plan::NO_QUORUM;
 use std::collections::BTreeSet;
 use std::os::fd::{AsFd, OwnedFd};
 use std::path::{Path, PathBuf};

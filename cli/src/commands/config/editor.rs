@@ -6,7 +6,7 @@ use crate::commands::Context;
 use crate::commands::apply::{ApplyOptions, apply_file};
 use crate::commands::question::wants_to;
 use crate::draft;
-use crate::failure::Failure;
+use client::Failure;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 

@@ -1,16 +1,16 @@
 //! `paceline config log`, `diff` and `restore`: revisions of the cluster file that the connected node stores.
 
-use crate::client::{Client, REPLY_TIMEOUT};
 use crate::cluster_file::{ClusterFile, STANDARD_INPUT};
 use crate::commands::Context;
 use crate::commands::apply::{self, apply_file};
 use crate::commands::edit::toml_to_json;
 use crate::draft::{DraftBase, add_base};
-use crate::failure::Failure;
-use crate::render::text::{cell, clean, wrap};
-use crate::render::time::Clock;
 use api::Revision;
 use api::control::{ControlRequest, ControlResponse, VersionReport};
+use client::{Client, Failure, REPLY_TIMEOUT, differences, request_changes, request_version, request_versions};
+use config::parse;
+use screens::render::text::{cell, clean, wrap};
+use screens::render::time::Clock;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -46,7 +46,7 @@ pub(crate) struct Restore {
 pub(super) fn show_log(args: &Log, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
     if args.json {
-        context.output.json(&versions(&mut client)?);
+        context.output.json(&request_versions(&mut client)?);
         return Ok(());
     }
     for (version, differences) in request_changes(&mut client, args.last)? {
@@ -54,20 +54,6 @@ pub(super) fn show_log(args: &Log, context: &Context<'_>) -> Result<(), Failure>
         differences.iter().for_each(|difference| context.output.print(&wrap("    ", difference)));
     }
     Ok(())
-}
-
-/// Returns the last `count` revisions, newest first, each with its differences from the one before.
-pub(crate) fn request_changes(client: &mut Client, count: usize) -> Result<Vec<(VersionReport, Vec<String>)>, Failure> {
-    let mut versions = versions(client)?;
-    let shown = versions.split_off(versions.len().saturating_sub(count));
-    let mut before = versions.last().map(|it| request_version(client, it.revision)).transpose()?;
-    let mut changes = Vec::new();
-    for version in shown {
-        let after = request_version(client, version.revision)?;
-        changes.insert(0, (version, before.iter().flat_map(|before| differences(before, &after)).collect()));
-        before = Some(after);
-    }
-    Ok(changes)
 }
 
 fn format_version(version: &VersionReport) -> String {
@@ -82,7 +68,7 @@ fn format_version(version: &VersionReport) -> String {
 
 pub(super) fn show_diff(args: &Diff, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
-    let versions = versions(&mut client)?;
+    let versions = request_versions(&mut client)?;
     let newest = versions.last().map(|version| version.revision);
     let to = args.to.or(newest).ok_or_else(|| Failure::refused("this node has no cluster file yet"))?;
     let earlier = || versions.iter().rev().map(|version| version.revision).find(|revision| *revision < to);
@@ -90,9 +76,9 @@ pub(super) fn show_diff(args: &Diff, context: &Context<'_>) -> Result<(), Failur
         Failure::refused(format!("there is no revision before {to}")).hint("to list the revisions: paceline config log")
     })?;
     let (before, after) = (request_version(&mut client, from)?, request_version(&mut client, to)?);
-    let differences = differences(&before, &after);
+    let differences = differences(&parse(&before), &parse(&after));
     if args.json {
-        let keys = changed_keys(&[], &toml_to_json(&before.text)?, &toml_to_json(&after.text)?);
+        let keys = changed_keys(&[], &toml_to_json(&before)?, &toml_to_json(&after)?);
         context.output.json(&json!({ "from": from, "to": to, "keys": keys, "differences": differences }));
         return Ok(());
     }
@@ -122,23 +108,8 @@ fn changed_keys(path: &[&str], old: &Value, new: &Value) -> Vec<Value> {
 }
 
 pub(super) fn restore_version(args: &Restore, context: &Context<'_>) -> Result<(), Failure> {
-    let file = request_version(&mut context.connect()?, args.revision)?;
-    apply_file(file, None, &args.how, context)
-}
-
-/// Returns all stored versions, oldest first.
-fn versions(client: &mut Client) -> Result<Vec<VersionReport>, Failure> {
-    match client.request(&ControlRequest::Versions, REPLY_TIMEOUT)? {
-        ControlResponse::Versions { versions } => Ok(versions),
-        other => Err(Failure::unexpected(&other)),
-    }
-}
-
-fn request_version(client: &mut Client, revision: Revision) -> Result<ClusterFile, Failure> {
-    match client.request(&ControlRequest::Version { revision }, REPLY_TIMEOUT)? {
-        ControlResponse::Config { text, .. } => Ok(ClusterFile::from_text(&format!("configuration {revision}"), text)),
-        other => Err(Failure::unexpected(&other)),
-    }
+    let text = request_version(&mut context.connect()?, args.revision)?;
+    apply_file(ClusterFile::from_text(&format!("configuration {}", args.revision), text), None, &args.how, context)
 }
 
 /// Refuses a file that is not based on the active configuration, whose revision is `now`. If the revisions differ, the
@@ -177,15 +148,7 @@ pub(in crate::commands) fn expect_unchanged(
         ),
         _ => format!("make these changes in {shown}, then: paceline apply {shown} --base {now}"),
     };
-    let changes = differences(&before, &ClusterFile::from_text("", text)).into_iter();
+    let changes = differences(&before.parsed, &parse(&text)).into_iter();
     let failure = changes.fold(failure, |failure, change| failure.because(format!("changed since: {change}")));
     Err(failure.hint(hint))
-}
-
-fn differences(before: &ClusterFile, after: &ClusterFile) -> Vec<String> {
-    match (&before.parsed.config, &after.parsed.config) {
-        (Some(before), Some(after)) => config::diff(before, after),
-        // An older version of paceline accepted the file.
-        _ => vec!["this version cannot read one of the two files".to_owned()],
-    }
 }

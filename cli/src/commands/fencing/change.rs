@@ -3,7 +3,7 @@
 
 use super::super::Context;
 use super::super::edit::{EditOptions, ShowOptions, edit_config};
-use crate::failure::Failure;
+use client::Failure;
 use config_edit::{FileChange, FilePart};
 
 #[derive(clap::Subcommand, Debug)]

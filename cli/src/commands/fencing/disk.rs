@@ -3,10 +3,10 @@
 use super::Context;
 use crate::commands::question::{NODE_DIRECTORY, Subject};
 use crate::commands::run_options::{RunOptions, always_waits};
-use crate::failure::Failure;
-use crate::fence_agent::sbd::device::{Content, Device, prepare_disk, read_content};
+use client::Failure;
 use config::{format_duration, parse_duration};
 use fencing::sbd::DiskTimeouts;
+use fencing_agents::sbd::device::{Content, Device, prepare_disk, read_content};
 use nix::unistd::{AccessFlags, access};
 use serde_json::{Value, json};
 use std::fmt::Write as _;

@@ -3,7 +3,7 @@
 use super::Context;
 use crate::commands::question::{NODE_DIRECTORY, Subject};
 use crate::commands::run_options::{RunOptions, always_waits};
-use crate::failure::Failure;
+use client::Failure;
 use fencing::watchdog::time_until_off;
 use nix::unistd::{AccessFlags, access};
 use resource_agents_io::watchdog::{self, Description, Device};

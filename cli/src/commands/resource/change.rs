@@ -2,8 +2,8 @@
 
 use super::super::Context;
 use super::super::edit::{EditOptions, ShowOptions, edit_config};
-use crate::failure::Failure;
 use crate::installed;
+use client::Failure;
 use config::nearest_name;
 use config_edit::{DefaultsKind, FileChange, FilePart};
 

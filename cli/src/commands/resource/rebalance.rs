@@ -1,16 +1,15 @@
 //! `paceline resource rebalance`: the cluster gets exactly the moves that the operator has seen.
 
-use crate::client::{BUSY_REPLY_TIMEOUT, Client};
 use crate::commands::Context;
 use crate::commands::question::Subject;
 use crate::commands::run_options::RunOptions;
-use crate::failure::Failure;
-use crate::render::plan::{format_downtime, format_preview};
-use crate::render::text::wrap;
 use api::control::{ControlRequest, ControlResponse, Preview, PreviewCommand};
 use api::summary::{ResourceSummary, Summary};
 use api::{ExpectedResult, OverrideEdit};
+use client::{BUSY_REPLY_TIMEOUT, Client, Failure};
 use config::OperationName;
+use screens::render::plan::{format_downtime, format_preview};
+use screens::render::text::wrap;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {

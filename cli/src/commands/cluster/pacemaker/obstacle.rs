@@ -1,7 +1,7 @@
 //! Refuses to replace a Pacemaker whose services cannot be taken over.
 
-use crate::failure::Failure;
 use crate::installed::remove_unknown_parameters;
+use client::Failure;
 use config::{AgentRef, Config, Role, SecretSource, Service};
 use scheduler::facts;
 use scheduler::facts::operation::parameters_of;

@@ -5,7 +5,7 @@
 //! whose monitor reads their PID file.
 
 use super::run;
-use crate::failure::Failure;
+use client::Failure;
 use resource_agents_io::ProcessIdentity;
 use rustix::fs::inotify::{self, CreateFlags, WatchFlags};
 use scheduler::facts::{self, operation::parameters_of};

@@ -1,12 +1,11 @@
 //! Converts the state that agents and operators keep in a running Pacemaker to requests for the daemon.
 
-use crate::agent::mode::mode_of_attribute;
-use crate::agent::value_in;
 use api::control::ControlRequest;
 use api::{Attribute, AttributeTarget, OverrideEdit, TicketEdit};
 use config::pacemaker_value::parse_boolean;
 use config::written::AttributeSet;
 use config::{Config, NodeId, NodeMode, Options};
+use pacemaker_tools::{mode_of_attribute, value_in};
 use scheduler::situation::Situation;
 use std::collections::BTreeMap;
 

@@ -1,0 +1,382 @@
+//! `paceline status`: problems that need an operator first, then nodes and resources.
+
+use crate::overview::{Mark, state_label};
+use crate::render::job::format_jobs;
+use crate::render::text::{capitalize, cell, clean, max_width, name_cell, wrap};
+use crate::render::time::Clock;
+use api::health::{describe_shortage, down_resources, is_down, left_running_on};
+use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
+use api::{format_count, join_names};
+use client::{Paint, Style};
+use config::{NodeId, ResourceId};
+use membership::Quorum;
+
+/// Maximum width of a name, in columns.
+const MAX_NAME_WIDTH: usize = 28;
+
+/// Section of `paceline status`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum StatusSection {
+    /// Quorum, DC and remaining work
+    Cluster,
+    /// Pending fencing, and risks
+    Problems,
+    /// States of nodes
+    Nodes,
+    /// States of resources, and where they run
+    Resources,
+    /// Scheduled jobs
+    Jobs,
+    /// Failures that still count
+    Failures,
+    /// Settings that operators changed in the running cluster
+    Overrides,
+}
+
+impl StatusSection {
+    /// All sections, in the order of the output.
+    pub const ALL: [StatusSection; 7] = [
+        StatusSection::Cluster,
+        StatusSection::Problems,
+        StatusSection::Nodes,
+        StatusSection::Resources,
+        StatusSection::Jobs,
+        StatusSection::Failures,
+        StatusSection::Overrides,
+    ];
+}
+
+/// Formats the output of `paceline status`.
+pub fn format_status(summary: &Summary, sections: &[StatusSection], clock: &Clock, paint: Paint) -> String {
+    let mut out = String::new();
+    for section in StatusSection::ALL.iter().filter(|section| sections.contains(section)) {
+        let text = match section {
+            StatusSection::Cluster => headline(summary, paint),
+            StatusSection::Problems => format_risks(summary, paint),
+            StatusSection::Nodes => format_nodes(summary, clock, paint),
+            StatusSection::Resources => format_resources(summary, clock, paint),
+            StatusSection::Jobs if summary.jobs.is_empty() => String::new(),
+            StatusSection::Jobs => {
+                format!("\n{}\n{}", paint.text(Style::Head, "Jobs"), format_jobs(&summary.jobs, clock, paint))
+            }
+            StatusSection::Failures => format_failures(summary, clock, paint),
+            StatusSection::Overrides => overrides(summary, paint),
+        };
+        out.push_str(if out.is_empty() { text.trim_start_matches('\n') } else { &text });
+    }
+    out
+}
+
+fn format_nodes(summary: &Summary, clock: &Clock, paint: Paint) -> String {
+    let names = max_width(summary.nodes.iter().map(|node| node.name.as_str()), 8, MAX_NAME_WIDTH);
+    let lines = summary.nodes.iter().map(|node| node_line(node, names, summary, clock, paint));
+    format!("\n{}\n{}", paint.text(Style::Head, "Nodes"), lines.collect::<String>())
+}
+
+fn headline(summary: &Summary, paint: Paint) -> String {
+    let dc = summary.dc.as_ref().map_or("none yet", |node| node.as_str());
+    let facts = format!("DC {dc}, configuration {}", summary.revision);
+    let mut out = wrap(&format!("{}: ", clean(&summary.cluster)), &facts);
+    let name = paint.text(Style::Head, &clean(&summary.cluster));
+    out.replace_range(..clean(&summary.cluster).len(), &name);
+    let style = if summary.quorum.quorate { Style::Good } else { Style::Bad };
+    let text = wrap("", &describe_quorum(&summary.quorum));
+    out.push_str(&paint.text(style, text.trim_end()));
+    out.push('\n');
+    out.push_str(&wrap("", &capitalize(&summary.activity.to_string())));
+    out.extend(summary.procedures.iter().map(|text| wrap("Planned work: ", text)));
+    if summary.upgradable {
+        out.push_str(&wrap("", "All nodes run a new release. To use all its features: paceline cluster upgrade"));
+    }
+    out
+}
+
+/// Describes the quorum in one sentence.
+pub(crate) fn describe_quorum(quorum: &Quorum) -> String {
+    let Quorum { votes, expected, needed, awaited, .. } = quorum;
+    let numbers = format!("{votes} of {expected} votes, {needed} needed");
+    if let Some(opponent) = &quorum.opponent {
+        return format!("NO QUORUM YET: {numbers}; waiting until {opponent} returns or is fenced, nothing is stopped");
+    }
+    match (quorum.quorate, awaited.as_slice()) {
+        (true, _) => format!("Quorate: {numbers}"),
+        (false, []) if quorum.awaits_arbiter() => {
+            format!("NO QUORUM YET: {numbers}; waiting for the arbiter, nothing is stopped")
+        }
+        (false, []) if !quorum.blank.is_empty() => {
+            format!(
+                "NO QUORUM: {numbers}; waiting for all nodes, because these have no data: {}",
+                join_names(&quorum.blank)
+            )
+        }
+        (false, []) => format!("NO QUORUM: {numbers}; no resources are started, and no changes accepted"),
+        (false, nodes) => {
+            format!("NO QUORUM: {numbers}; wait-for-all is waiting for {}", join_names(nodes))
+        }
+    }
+}
+
+/// Formats pending fencing, the services that are down, and the risks.
+fn format_risks(summary: &Summary, paint: Paint) -> String {
+    let mut out = String::new();
+    for fencing in &summary.fencing {
+        let node = &fencing.node;
+        let failing = fencing.failed_attempts > 0;
+        let (style, head) = match failing {
+            true => (Style::Bad, format!("FENCING OF {node} FAILS")),
+            false => (Style::Warn, format!("FENCING {node}")),
+        };
+        let mut text = wrap("!! ", &format!("{head}: {}", fencing.reason));
+        if failing {
+            let tries = format_count(fencing.failed_attempts as usize, "failed attempt");
+            let last = fencing.last_failure.as_deref().unwrap_or("no reason given");
+            text.push_str(&wrap("   ", &format!("{tries}, the last one: {last}")));
+            text.extend(fencing.next_attempt_ms.map(|_| wrap("   ", "The cluster keeps trying.")));
+            text.push_str(&wrap(
+                "   ",
+                "Resources that may still run on this node are not started on other nodes until it is confirmed off.",
+            ));
+            text.push_str(&wrap("   ", &format!("If you know that the node is off: paceline fencing confirm {node}")));
+        }
+        out.push_str(&paint_lines(paint, style, &text));
+    }
+    let (left, down): (Vec<_>, Vec<_>) =
+        down_resources(summary.resources.iter()).into_iter().partition(|it| left_running_on(summary, it).is_some());
+    let state = if summary.quorum.quorate { "failed or down" } else { "failed, or not running in this partition" };
+    for (state, all) in [(state, down), ("may be down", left)].iter().filter(|(_, all)| !all.is_empty()) {
+        let names = join_names(all.iter().map(|it| &it.name));
+        let has_failed =
+            |name: &&ResourceId| summary.failures.iter().any(|it| it.resource.base_name() == name.as_str());
+        let cause = all.iter().map(|it| &it.name).find(has_failed).unwrap_or(&all[0].name);
+        let text = format!("{state}: {names}. To see why: paceline explain {cause}");
+        out.push_str(&paint_lines(paint, Style::Bad, &wrap("!  ", &text)));
+    }
+    for resource in summary.resources.iter().filter(|it| it.is_serving() && it.planned.len() < it.wanted.instances) {
+        let name = &resource.name;
+        let text =
+            describe_shortage(resource).map(|text| format!("{name} {text}. To see why: paceline explain {name}"));
+        out.extend(text.map(|text| paint_lines(paint, Style::Warn, &wrap("!  ", &text))));
+    }
+    for resource in summary.resources.iter().filter(|it| it.state == ResourceCondition::Degraded) {
+        out.push_str(&paint_lines(paint, Style::Warn, &wrap("!  ", &format!("{} is degraded", resource.name))));
+    }
+    for risk in &summary.risks {
+        out.push_str(&paint_lines(paint, Style::Warn, &wrap("!  ", &risk.text)));
+    }
+    if !summary.quorum.quorate {
+        out.push_str(&wrap("   ", "For the missing votes, and how to get them: paceline quorum status"));
+    }
+    if out.is_empty() { out } else { format!("\n{out}") }
+}
+
+/// Returns the style of a node's state.
+fn node_style(state: NodeCondition) -> Style {
+    match state {
+        NodeCondition::Online => Style::Good,
+        NodeCondition::Unclean => Style::Bad,
+        NodeCondition::Offline => Style::Dim,
+        NodeCondition::Arbiter
+        | NodeCondition::Standby
+        | NodeCondition::Maintenance
+        | NodeCondition::Leaving
+        | NodeCondition::NotSeen
+        | NodeCondition::Unknown => Style::Warn,
+    }
+}
+
+fn node_line(node: &NodeSummary, names: usize, summary: &Summary, clock: &Clock, paint: Paint) -> String {
+    let age = node.fenced_ms.map(|it| format!("for {}", clock.age(it)));
+    let mut marks = Vec::from_iter(age.as_deref());
+    // The release is shown only while the nodes have different ones.
+    let differs = |other: &NodeSummary| !other.release.is_empty() && other.release != node.release;
+    if !node.release.is_empty() && summary.nodes.iter().any(differs) {
+        marks.push(node.release.as_str());
+    }
+    if summary.dc.as_ref() == Some(&node.name) {
+        marks.push("DC");
+    }
+    let guest = node.guest_of.as_ref().map(|resource| format!("guest of {resource}"));
+    if node.is_remote {
+        marks.push(guest.as_deref().unwrap_or("remote"));
+    }
+    if summary.node == node.name {
+        marks.push("this node");
+    }
+    let state = if node.state == NodeCondition::Unclean { "UNCLEAN" } else { node.state.as_str() };
+    let line = format!(
+        "  {}  {}  {}",
+        name_cell(node.name.as_str(), names),
+        paint.text(node_style(node.state), &cell(state, 11)),
+        marks.join(", ")
+    );
+    let note = node.note.as_ref().map(|note| wrap("    -> ", note)).unwrap_or_default();
+    format!("{}\n{note}", line.trim_end())
+}
+
+fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
+    let mut out = format!("\n{}\n", paint.text(Style::Head, "Resources"));
+    if summary.resources.is_empty() {
+        out.push_str("  none; to add some: paceline apply FILE\n");
+        return out;
+    }
+    let names = max_width(summary.resources.iter().map(|resource| resource.name.as_str()), 8, MAX_NAME_WIDTH - 2) + 2;
+    let resources = group_members(&summary.resources);
+    let places: Vec<String> = resources.iter().map(|resource| format_place(resource)).collect();
+    let place_width = max_width(places.iter().map(String::as_str), 6, 18);
+    let states = Vec::from_iter(resources.iter().map(|resource| format_state(summary, resource, clock)));
+    let state_width = max_width(states.iter().map(|(_, word)| word.as_str()), 9, 18);
+    let since = |resource: &ResourceSummary| match &resource.outage {
+        Some(it) if is_down(resource) || !resource.state.is_up() => {
+            // Without quorum, it may run in another partition.
+            let down = if summary.quorum.quorate && !is_down(resource) { "down " } else { "" };
+            Some(format!("{down}{} {}", if it.began_earlier { "over" } else { "for" }, clock.age(it.down_since_ms)))
+        }
+        // The time of the last start says nothing about the loss of an instance.
+        _ if resource.state.is_up() && (is_down(resource) || resource.missing() > 0) => None,
+        _ => resource.since_ms.map(|since| format!("for {}", clock.age(since))),
+    };
+    let ages: Vec<String> = resources.iter().map(|resource| since(resource).unwrap_or_default()).collect();
+    // Reports of earlier releases have no times.
+    let age_width = match max_width(ages.iter().map(String::as_str), 0, 18) {
+        0 => 0,
+        width => width + 2,
+    };
+    let mut around = (&None, &None);
+    for (((resource, place), age), (style, state)) in resources.into_iter().zip(&places).zip(&ages).zip(states) {
+        if (&resource.group, &resource.clone) != around {
+            around = (&resource.group, &resource.clone);
+            match around {
+                (Some(group), Some(clone)) => out.push_str(&format!("  {clone} (clone of the group {group})\n")),
+                (Some(group), None) => out.push_str(&format!("  {group} (group)\n")),
+                (None, Some(clone)) => out.push_str(&format!("  {clone} (clone)\n")),
+                (None, None) => {}
+            }
+        }
+        let indent = if around == (&None, &None) { "  " } else { "    " };
+        let width = names + 2 - indent.len();
+        let used = 2 + names + 2 + state_width + 2 + place_width + 2 + age_width;
+        let agent = if resource.managed { resource.agent.clone() } else { format!("UNMANAGED, {}", resource.agent) };
+        let line = format!(
+            "{indent}{}  {}  {}  {}{}",
+            name_cell(resource.name.as_str(), width),
+            paint.text(style, &cell(&state, state_width)),
+            name_cell(place, place_width),
+            cell(age, age_width),
+            paint.text(Style::Dim, cell(&agent, crate::render::WIDTH.saturating_sub(used)).trim_end())
+        );
+        out.push_str(line.trim_end());
+        out.push('\n');
+        if resource.clone.is_some() && !resource.nodes.is_empty() {
+            out.push_str(&wrap(&format!("{indent}  on "), &instances(resource)));
+        } else if resource.nodes.len() > 1 {
+            let nodes: Vec<&str> = resource.nodes.iter().map(|node| node.as_str()).collect();
+            let doubt = if resource.instances.iter().all(|it| it.state.is_up()) { "" } else { "MAY BE " };
+            let text =
+                wrap(&format!("{indent}  -> "), &format!("{doubt}ACTIVE MORE THAN ONCE: on {}", nodes.join(" and ")));
+            out.push_str(&paint_lines(paint, Style::Bad, &text));
+        }
+        if let Some(note) = &resource.note {
+            out.push_str(&wrap(&format!("{indent}  -> "), note));
+        }
+    }
+    out
+}
+
+/// Returns the resources in the order of the file, with the members of a group or clone next to each other.
+pub(crate) fn group_members(resources: &[ResourceSummary]) -> Vec<&ResourceSummary> {
+    let mut order: Vec<&ResourceSummary> = Vec::with_capacity(resources.len());
+    for resource in resources {
+        let inside = resource.group.is_some() || resource.clone.is_some();
+        let beside = |other: &&ResourceSummary| (&other.group, &other.clone) == (&resource.group, &resource.clone);
+        let last = if inside { order.iter().rposition(beside) } else { None };
+        order.insert(last.map_or(order.len(), |last| last + 1), resource);
+    }
+    order
+}
+
+/// Returns the nodes with instances of a clone, such as "alpha (promoted), beta, gamma".
+fn instances(resource: &ResourceSummary) -> String {
+    let describe = |node: &NodeId| {
+        let own = resource.instances.iter().find(|it| it.node == *node);
+        match own.map(|it| (it.state, &it.replication)) {
+            Some((state, _)) if !state.is_up() => {
+                format!("{node} ({state})")
+            }
+            Some((_, Some(replication))) => format!("{node} ({replication})"),
+            _ if resource.promoted.contains(node) => format!("{node} (promoted)"),
+            _ => node.to_string(),
+        }
+    };
+    let nodes = resource.nodes.iter().chain(resource.instances.iter().map(|it| &it.node));
+    join_names(std::collections::BTreeSet::from_iter(nodes).into_iter().map(describe))
+}
+
+/// Returns the node on which a resource runs, or the number of nodes.
+pub(crate) fn format_place(resource: &ResourceSummary) -> String {
+    match resource.nodes.as_slice() {
+        [] => "-".to_owned(),
+        [node] => node.to_string(),
+        nodes if resource.clone.is_some() => {
+            // Next to "started", the instances of lost nodes must not count.
+            let is_down = |node: &NodeId| {
+                resource.instances.iter().filter(|it| it.node == *node).map(|it| it.state.is_up()).max() == Some(false)
+            };
+            format_count(nodes.iter().filter(|it| !resource.state.is_up() || !is_down(it)).count(), "node")
+        }
+        nodes => format!("{} NODES", nodes.len()),
+    }
+}
+
+/// Returns a resource's state in the words of the console, in upper case if the resource needs an operator.
+fn format_state(summary: &Summary, resource: &ResourceSummary, clock: &Clock) -> (Style, String) {
+    let label = state_label(summary, resource, clock);
+    let mark = label.mark.unwrap_or(Mark::Plain);
+    let word = match mark {
+        Mark::Bad => label.text.to_uppercase(),
+        // The last column shows this word.
+        _ if label.text == "unmanaged" => label.note,
+        _ => label.text,
+    };
+    (mark.style(), word)
+}
+
+/// Formats failures, with their output and the commands that clean them up.
+pub fn format_failures(summary: &Summary, clock: &Clock, paint: Paint) -> String {
+    if summary.failures.is_empty() {
+        return String::new();
+    }
+    let mut out = format!("\n{}\n", paint.text(Style::Head, "Failures"));
+    for failure in &summary.failures {
+        let when = format!("{} ({})", clock.moment(failure.wall_ms), clock.ago(failure.wall_ms));
+        let times = format_count(failure.count as usize, "time");
+        let text = format!("{} on {} failed {times}, last {when}: {}", failure.resource, failure.node, failure.last);
+        out.push_str(&wrap("  ", &text));
+        for line in &failure.log {
+            let style = if line.is_error() { Style::Bad } else { Style::Dim };
+            out.push_str(&format!("    | {}\n", paint.text(style, &clean(&line.text))));
+        }
+        let command = failure.log_command.as_deref().map(clean);
+        out.extend(command.map(|command| format!("    more output: {command}\n")));
+        out.push_str(&wrap(
+            "    clean up with: ",
+            &format!("paceline resource cleanup {}", failure.resource.base_name()),
+        ));
+    }
+    out
+}
+
+fn overrides(summary: &Summary, paint: Paint) -> String {
+    if summary.overrides.is_empty() {
+        return String::new();
+    }
+    let mut out = format!("\n{}\n", paint.text(Style::Head, "Set by operators"));
+    for set in &summary.overrides {
+        out.push_str(&wrap("  ", &set.what));
+        out.push_str(&wrap("    undo with: ", &set.undo));
+    }
+    out
+}
+
+fn paint_lines(paint: Paint, style: Style, text: &str) -> String {
+    text.lines().map(|line| format!("{}\n", paint.text(style, line))).collect()
+}

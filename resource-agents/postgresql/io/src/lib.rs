@@ -1,0 +1,100 @@
+//! The resource agent `postgresql`. The package `postgresql` has its decisions, and the argument for their safety.
+//!
+//! `start` leaves a [`supervisor`] running, which owns the server. The other actions are requests to it. So no action
+//! waits for a rewind or a copy, and the instances need no notifications.
+
+mod directory;
+mod limits;
+mod offer;
+mod peers;
+mod primary;
+mod promotion;
+mod psql;
+mod query;
+mod repair;
+mod requests;
+mod server;
+mod settings;
+mod standby;
+mod supervisor;
+mod wal;
+
+use nix::sys::signal::{Signal, killpg};
+use requests::{Reply, Request};
+use resource_agents::Outcome;
+use settings::Settings;
+use std::io::Write;
+use std::time::Duration;
+
+/// Name of the agent.
+pub const AGENT: &str = "postgresql";
+
+/// Action that runs the supervisor.
+const SUPERVISE: &str = "supervise";
+
+/// Result with an error message for operators.
+type Result<T = ()> = std::result::Result<T, String>;
+
+/// Runs an OCF action; returns the exit status.
+pub fn run(action: &str) -> u8 {
+    if action == "meta-data" {
+        return u8::from(std::io::stdout().write_all(include_bytes!("metadata.xml")).is_err());
+    }
+    let (outcome, reason) = match Settings::from_environment() {
+        Ok(settings) => run_action(action, settings),
+        // Nothing can have started with these parameters. If it has, the daemon finds its processes.
+        Err(_) if matches!(action, "monitor" | "stop") => (Outcome::NotRunning, None),
+        Err(why) => (Outcome::InvalidParameter, Some(why)),
+    };
+    let _ = reason.map(|reason| writeln!(std::io::stderr(), "ocf-exit-reason:{reason}"));
+    outcome.code() as u8
+}
+
+fn run_action(action: &str, settings: Settings) -> Reply {
+    settings.access_files_as_owner();
+    let timeout = settings.timeout;
+    let reply = match action {
+        "validate-all" => settings.check().map(|()| (Outcome::Ok, None)),
+        SUPERVISE => supervisor::run(settings).map(|()| (Outcome::Ok, None)),
+        "start" => settings
+            .check()
+            .and_then(|()| requests::spawn_supervisor(&settings))
+            .and_then(|()| requests::send(&settings, Request::Start, timeout)),
+        "monitor" => Ok(requests::send(&settings, Request::Monitor, timeout / 2)
+            .unwrap_or_else(|why| state_without_reply(&settings, why))),
+        "promote" => requests::send(&settings, Request::Promote, timeout),
+        "demote" => requests::send(&settings, Request::Demote(timeout / 2), timeout * 2 / 3)
+            .or_else(|_| stop(&settings, timeout / 6)),
+        "stop" => {
+            // The supervisor passes the last messages of the server to the log.
+            let _ = requests::send(&settings, Request::Stop(timeout / 2), timeout * 2 / 3);
+            stop(&settings, timeout / 6)
+        }
+        _ => Ok((Outcome::Unimplemented, None)),
+    };
+    reply.unwrap_or_else(|why| (Outcome::Error, Some(why)))
+}
+
+/// Returns the state of an instance whose supervisor does not reply. One that has crashed counts as stopped.
+fn state_without_reply(settings: &Settings, why: String) -> Reply {
+    match (server::processes(settings).is_empty(), kill_supervisor(settings)) {
+        (true, false) => (Outcome::NotRunning, None),
+        (false, _) if !settings.data.join(server::STANDBY_SIGNAL).exists() => (Outcome::FailedPromoted, Some(why)),
+        _ => (Outcome::Error, Some(why)),
+    }
+}
+
+/// Kills the supervisor with its rewind or copy. Returns `false` if there is none.
+fn kill_supervisor(settings: &Settings) -> bool {
+    requests::supervisor_pid(settings).is_some_and(|pid| killpg(pid, Signal::SIGKILL).is_ok())
+}
+
+/// Ends all processes of the instance, in whatever state they are.
+fn stop(settings: &Settings, clean_timeout: Duration) -> Result<Reply> {
+    kill_supervisor(settings);
+    server::shut_down(settings, clean_timeout)?;
+    // A failed stop would get the node fenced. Promotions do not rely on old reports.
+    let _ = peers::Peers::new(settings).withdraw();
+    let _ = settings::as_daemon(|| std::fs::remove_file(settings.password_file()));
+    Ok((Outcome::Ok, None))
+}

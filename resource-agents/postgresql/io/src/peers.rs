@@ -1,0 +1,217 @@
+//! Exchange with the other instances, through attributes of the cluster.
+
+use super::Result;
+use super::settings::{Settings, as_daemon};
+use api::control::{ControlRequest, EventQuery};
+use api::replication::{Lags, REPLICATION, REPLICATION_LAG, Replication};
+use api::summary::{NodeCondition, ResourceSummary, Summary};
+use api::{Attribute, AttributeTarget};
+use client::{Client, DaemonOptions, Failure, Output};
+use config::{Address, NodeId};
+use postgresql::{Data, Nodes, Record};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+/// Prefix of the node attribute with which an operator accepts the loss of writes.
+pub(super) const FORCE: &str = "force-promotion:";
+
+/// Prefix of promotion scores.
+const SCORE: &str = "master-";
+
+/// Address of a server.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Endpoint {
+    pub(super) host: String,
+    pub(super) port: u16,
+}
+
+/// State that an instance reports to the others.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Report {
+    #[serde(flatten)]
+    pub(super) replication: Replication,
+    #[serde(flatten)]
+    pub(super) endpoint: Endpoint,
+    /// Content of the data directory, if it is known and there is no primary.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) data: Option<Data>,
+    /// Random number of the promotion of this instance, while it compares.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) promotion: Option<u64>,
+    /// Promotions that had begun when `data` was read.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) seen: BTreeSet<u64>,
+}
+
+/// State of the database in the cluster.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Snapshot {
+    pub(super) record: Option<Record>,
+    /// Reports of the other instances.
+    pub(super) reports: BTreeMap<NodeId, Report>,
+    /// All other nodes.
+    pub(super) nodes: Nodes,
+    /// `true` if an operator has forced the promotion of this instance.
+    pub(super) is_forced: bool,
+}
+
+impl Snapshot {
+    /// Returns the record and the address of the primary, if it runs on another node.
+    pub(super) fn primary(&self) -> Option<(&Record, &Endpoint)> {
+        let record = self.record.as_ref()?;
+        Some((record, &self.reports.get(&record.primary).filter(|it| it.replication.state.is_primary())?.endpoint))
+    }
+}
+
+/// Connection to the daemon, which outlasts its restarts.
+pub(super) struct Peers {
+    name: String,
+    node: NodeId,
+    client: Option<Client>,
+    /// Temporary attributes of this node at the last read.
+    own: BTreeMap<String, String>,
+}
+
+fn connect() -> std::result::Result<Client, Failure> {
+    as_daemon(|| DaemonOptions::default().connect(&Output::new()))
+}
+
+/// Calls `wake` after each event of the cluster.
+pub(super) fn follow_events(wake: impl Fn()) -> ! {
+    loop {
+        if let Ok(mut client) = connect()
+            && client.subscribe(EventQuery::default()).is_ok()
+        {
+            while client.next_event(Duration::from_secs(60)).is_ok() {
+                wake();
+            }
+        }
+        std::thread::sleep(Duration::from_millis(200));
+    }
+}
+
+impl Peers {
+    pub(super) fn new(settings: &Settings) -> Peers {
+        Peers { name: settings.name.clone(), node: settings.node.clone(), client: None, own: BTreeMap::new() }
+    }
+
+    fn call<T>(&mut self, request: impl FnOnce(&mut Client) -> std::result::Result<T, Failure>) -> Result<T> {
+        let mut client = self.client.take().map_or_else(connect, Ok).map_err(|failure| failure.to_string())?;
+        let reply = request(&mut client).map_err(|failure| failure.to_string())?;
+        self.client = Some(client);
+        Ok(reply)
+    }
+
+    fn attribute_name(&self, prefix: &str) -> String {
+        format!("{prefix}{}", self.name)
+    }
+
+    pub(super) fn read(&mut self) -> Result<Snapshot> {
+        let (mut nodes, permanent) = self.call(Client::request_attributes)?;
+        self.own = nodes.remove(&self.node).unwrap_or_default();
+        let name = self.attribute_name(REPLICATION);
+        let reports =
+            nodes.iter().filter_map(|(node, it)| Some((node.clone(), serde_json::from_str(it.get(&name)?).ok()?)));
+        Ok(Snapshot {
+            record: permanent.cluster.get(&name).and_then(|text| serde_json::from_str(text).ok()),
+            reports: reports.collect(),
+            is_forced: self.own.get(&self.attribute_name(FORCE)).is_some_and(|value| value == "true"),
+            nodes: nodes.into_keys().collect(),
+        })
+    }
+
+    fn set(&mut self, prefix: &str, value: Option<String>) -> Result {
+        let (subject, name) = (AttributeTarget::Transient { node: self.node.clone() }, self.attribute_name(prefix));
+        if self.own.get(&name) != value.as_ref() {
+            let attribute = Attribute { subject, name, value };
+            self.call(|it| it.request_change(&ControlRequest::SetAttribute { attribute: attribute.clone() }))?;
+            attribute.set_in(&mut self.own).map_err(|refused| refused.message)?;
+        }
+        Ok(())
+    }
+
+    /// Sets the attributes of this instance. Without a `score`, no constraint can get it promoted.
+    pub(super) fn publish(&mut self, report: &Report, score: Option<u32>, lags: Option<&Lags>) -> Result {
+        self.set(REPLICATION, Some(json!(report).to_string()))?;
+        self.set(SCORE, Some(score.map_or_else(|| "-INFINITY".to_owned(), |it| it.to_string())))?;
+        self.set(REPLICATION_LAG, lags.map(|it| json!(it).to_string()))
+    }
+
+    /// Deletes the attributes of this instance.
+    pub(super) fn withdraw(&mut self) -> Result {
+        self.read()?;
+        [SCORE, REPLICATION, REPLICATION_LAG, FORCE].into_iter().try_for_each(|prefix| self.set(prefix, None))
+    }
+
+    pub(super) fn end_force(&mut self) -> Result {
+        self.set(FORCE, None)
+    }
+
+    /// Returns when a quorum has stored the record.
+    pub(super) fn store(&mut self, record: &Record) -> Result {
+        let mut value = json!(record);
+        // The reply to an unchanged value does not show that a quorum has stored it.
+        value["id"] = json!(fastrand::u32(..));
+        let attribute = Attribute {
+            subject: AttributeTarget::Cluster,
+            name: self.attribute_name(REPLICATION),
+            value: Some(value.to_string()),
+        };
+        self.call(|it| it.request_change(&ControlRequest::SetAttribute { attribute })).map(drop)
+    }
+
+    /// Returns the first address of this node.
+    pub(super) fn own_host(&mut self) -> Result<String> {
+        let config = self.call(Client::request_config)?;
+        let node = config.nodes.get(&self.node).filter(|it| !it.is_remote());
+        let address = node.and_then(|it| Address::parse(it.addresses.first()?).ok());
+        Ok(address.ok_or("a remote node cannot record a promotion; add it to `avoid` of the clone")?.host)
+    }
+
+    fn own_row<'s>(&self, summary: &'s Summary) -> Option<&'s ResourceSummary> {
+        summary.resources.iter().find(|it| it.service.as_ref().unwrap_or(&it.name).as_str() == self.name)
+    }
+
+    /// Returns `true` if the cluster certainly manages this instance now.
+    pub(super) fn is_managed(&mut self) -> bool {
+        let Ok(summary) = self.call(Client::request_status) else { return false };
+        let paused =
+            Vec::from_iter(summary.nodes.iter().filter(|it| it.state == NodeCondition::Maintenance).map(|it| &it.name));
+        // One node in maintenance mode makes the whole row unmanaged.
+        !paused.contains(&&self.node) && self.own_row(&summary).is_some_and(|it| it.managed || !paused.is_empty())
+    }
+
+    /// Returns the nodes that get an instance, and those that may get one when they are online.
+    pub(super) fn possible_nodes(&mut self) -> Result<Nodes> {
+        let (summary, config) = (self.call(Client::request_status)?, self.call(Client::request_config)?);
+        let row = self.own_row(&summary).filter(|it| !it.planned.is_empty()).ok_or("the cluster has no plan yet")?;
+        let possible = summary.nodes.iter().filter(|node| {
+            node.state != NodeCondition::Online
+                || row.planned.iter().any(|it| it.node == node.name)
+                || summary.failures.iter().any(|it| it.node == node.name && it.resource == row.name)
+        });
+        let may_run = |name: &NodeId| config.nodes.get(name).is_some_and(|it| !it.is_remote() && !it.is_vote_only());
+        Ok(possible.map(|it| it.name.clone()).filter(may_run).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Record, Report};
+    use serde_json::{from_str, to_string};
+
+    /// An agent ignores an attribute that it cannot read, so later releases must keep these forms.
+    #[test]
+    fn the_attributes_of_the_first_release_stay_the_same() {
+        let end = r#"{"timeline":2,"lsn":9}"#;
+        let record = format!(r#"{{"system":7,"primary":"alpha","timeline":2,"reached":{end},"standbys":["beta"]}}"#);
+        assert_eq!(to_string(&from_str::<Record>(&record).unwrap()).unwrap(), record);
+        for data in [r#""empty""#.to_owned(), format!(r#"{{"log":{{"system":7,"end":{end}}}}}"#)] {
+            let start = r#""state":"primary","lag_bytes":1,"problem":"x","host":"a","port":5432"#;
+            let report = format!(r#"{{{start},"data":{data},"promotion":3,"seen":[3]}}"#);
+            assert_eq!(to_string(&from_str::<Report>(&report).unwrap()).unwrap(), report);
+        }
+    }
+}

@@ -100,7 +100,7 @@ pub fn run(options: &BenchOptions) -> Result<bool> {
         Benchmark::Remote(words) => words.bench("remote"),
         Benchmark::Ring(options) => bench_ring(options),
         Benchmark::Scale(options) => scale::run(options),
-        Benchmark::Scheduler(options) => Ok(scheduler::run(options)? != Some(false)),
+        Benchmark::Scheduler(options) => scheduler::run(options),
         Benchmark::Services(words) => words.bench("speed"),
         Benchmark::Stacks(words) => words.bench("stacks"),
         Benchmark::Status(words) => words.bench("status"),

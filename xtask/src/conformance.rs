@@ -8,7 +8,7 @@
 //! Each has a list of known differences in `tests/conformance`; any other difference is a failure. Cases with bundles,
 //! guests or connections are left out, because the import converts these forms.
 
-use crate::workspace::{build_program, check_success, programs_directory, root, run_tool};
+use crate::workspace::{build_program, check_success, root, run_tool};
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use std::collections::BTreeMap;
@@ -41,14 +41,13 @@ type KnownDifferences = BTreeMap<String, (Vec<String>, String)>;
 pub fn run(options: &ConformanceOptions) -> Result<bool> {
     match &options.source {
         Some(source) => compare_source(source, options.update),
-        None => compare_recorded(options.update)?.context("no cases: specify Pacemaker's source code with --source"),
+        None => compare_recorded(options.update),
     }
 }
 
 /// Compares the scheduler with the cases in Pacemaker's source code. Returns `true` if there are no new differences.
 fn compare_source(source: &Path, update: bool) -> Result<bool> {
-    build_program("paceline-simulate")?;
-    let mut simulate = Command::new(programs_directory()?.join("paceline-simulate"));
+    let mut simulate = Command::new(build_program("paceline-simulate")?);
     let printed = run_tool(simulate.arg("--graphs").arg(source.join("cts/scheduler")))?;
     let cases = printed.lines().filter_map(|line| line.split_once(' '));
     let found: BTreeMap<String, Vec<String>> =
@@ -58,15 +57,10 @@ fn compare_source(source: &Path, update: bool) -> Result<bool> {
     check_known(&found, "known-3.0.0.txt", update)
 }
 
-/// Compares the scheduler with the cases in `PACELINE_CORPUS`. Returns `Some(true)` if there are no new differences,
-/// and `None` if the variable is not set.
-pub fn compare_recorded(update: bool) -> Result<Option<bool>> {
-    let Some(home) = find_recordings()? else {
-        println!("skipped: Pacemaker's regression cases are not included, and PACELINE_CORPUS is not set");
-        return Ok(None);
-    };
-    build_program("paceline-simulate")?;
-    check_known(&compare_cases(&home)?, "known.txt", update).map(Some)
+/// Compares the scheduler with the cases in `PACELINE_CORPUS`. Returns `true` if there are no new differences.
+fn compare_recorded(update: bool) -> Result<bool> {
+    let home = find_recordings()?.context("no cases: specify Pacemaker's source code with --source")?;
+    check_known(&compare_cases(&home)?, "known.txt", update)
 }
 
 /// Returns `true` if a list in `tests/conformance` has all differences. With `update`, rewrites the list instead.
@@ -101,7 +95,7 @@ fn compare_cases(home: &Path) -> Result<BTreeMap<String, Vec<String>>> {
     let target = root().join("target");
     std::fs::create_dir_all(&target).context("cannot create the target directory")?;
     let answer = target.join("conformance.json");
-    let tool = programs_directory()?.join("paceline-simulate");
+    let tool = build_program("paceline-simulate")?;
     let tool = format!("{} --cib {{cib}} --now {{now}} --format json", tool.display());
     let mut python = Command::new("python3");
     python

@@ -62,7 +62,14 @@ impl Part {
             Part::PlantedBugs => vec![test("-p paceline-world", &["is detected by"])],
             Part::Rings => vec![test("-p paceline-ring-tests -p paceline-soak", &[])],
             Part::Scheduler => {
-                vec![test("-p paceline-scheduler-tests -p paceline-conformance", &[]), line("xtask bench scheduler")]
+                let (packages, bench) =
+                    ("-p paceline-scheduler-tests -p paceline-conformance", "xtask bench scheduler");
+                if std::env::var_os("PACELINE_CORPUS").is_some() {
+                    vec![test(packages, &[]), line(bench), line("xtask conformance")]
+                } else {
+                    println!("skipped: Pacemaker's regression cases, because PACELINE_CORPUS is not set");
+                    vec![test(packages, &["--skip=nightly_recorded_cases"]), line(bench)]
+                }
             }
             Part::Chaos => {
                 ["xtask chaos --minutes 3", "xtask chaos --minutes 3 --files", "xtask fuzz", "xtask upgrade"]

@@ -86,9 +86,10 @@ pub fn build_programs() -> Result<()> {
     run_build(&["--workspace", "--bin=paceline", "--bin=pacelined", "--bin=paceline-arbiter"])
 }
 
-/// Builds another program of the workspace.
-pub fn build_program(name: &str) -> Result<()> {
-    run_build(&["--quiet", "--workspace", "--bin", name])
+/// Builds another program of the workspace, with the profile `ci`. Returns its path.
+pub fn build_program(name: &str) -> Result<PathBuf> {
+    run_build(&["--quiet", "--profile=ci", "--workspace", "--bin", name])?;
+    Ok(target_directory().join("ci").join(name))
 }
 
 /// Builds `paceline`, `pacelined` and `paceline-arbiter` as they are released. Returns their directory.

@@ -117,14 +117,10 @@ const DIFFERENT: [&str; 2] = [
 ];
 
 #[test]
-fn recorded_cases_decide_the_same_from_a_file() {
-    let Some(corpus) = std::env::var_os("PACELINE_CORPUS").map(PathBuf::from) else {
-        eprintln!(
-            "skipped: the recorded cases are part of Pacemaker's source package (cts/scheduler); set PACELINE_CORPUS \
-             to a directory with manifest.tsv and cases.tar.xz"
-        );
-        return;
-    };
+#[ignore = "needs Pacemaker's cases, which are not included"]
+fn nightly_recorded_cases_decide_the_same_from_a_file() {
+    let corpus = std::env::var_os("PACELINE_CORPUS").map(PathBuf::from);
+    let corpus = corpus.expect("PACELINE_CORPUS must name a directory with manifest.tsv and cases.tar.xz");
     let manifest = std::fs::read_to_string(corpus.join("manifest.tsv")).expect("PACELINE_CORPUS has a manifest.tsv");
     let cases = std::env::temp_dir().join(format!("paceline-import-{}", std::process::id()));
     std::fs::create_dir_all(&cases).expect("cannot create a temporary directory");

@@ -3,7 +3,7 @@
 //! the cost per action or resource may grow only slightly with the size of the cluster.
 
 use crate::conformance;
-use crate::workspace::{build_program, cargo, check_success, root, target_directory};
+use crate::workspace::{build_program, cargo, check_success, root, run_tool, target_directory};
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use std::collections::BTreeMap;
@@ -44,14 +44,9 @@ struct Count {
 /// Results by state and number of resources.
 type Counts = BTreeMap<(String, usize), Count>;
 
-/// Counts instructions. Returns `true` if no figure is much higher than recorded or grows too much with the cluster,
-/// and `None` if valgrind is not installed.
-pub fn run(options: &SchedulerOptions) -> Result<Option<bool>> {
-    let known = Command::new("valgrind").arg("--version").stdin(Stdio::null()).output();
-    if !known.is_ok_and(|output| output.status.success()) {
-        println!("skipped: instructions of the scheduler: valgrind is not installed (apt-get install valgrind)");
-        return Ok(None);
-    }
+/// Counts instructions. Returns `true` if no figure is much higher than recorded or grows too much with the cluster.
+pub fn run(options: &SchedulerOptions) -> Result<bool> {
+    run_tool(Command::new("valgrind").arg("--version"))?;
     let programs = build_tools()?;
     print_recorded_time(&programs)?;
     let mut found = Counts::new();
@@ -71,12 +66,12 @@ pub fn run(options: &SchedulerOptions) -> Result<Option<bool>> {
     let path = root().join("xtask/bench/scheduler.txt");
     if options.update {
         write_known(&path, &found)?;
-        return Ok(Some(true));
+        return Ok(true);
     }
     let mut complaints = find_growth(&found);
     complaints.extend(find_regressions(&found, &read_known(&path)?));
     complaints.iter().for_each(|complaint| println!("{complaint}"));
-    Ok(Some(complaints.is_empty()))
+    Ok(complaints.is_empty())
 }
 
 impl Count {
@@ -95,12 +90,11 @@ struct Programs {
 
 fn build_tools() -> Result<Programs> {
     println!("building paceline-simulate as it is released (the first time takes a few minutes) ...");
-    build_program("paceline-random")?;
+    let random = build_program("paceline-random")?;
     let released = ["build", "--quiet", "--release", "--package", "paceline-conformance", "--bin", "paceline-simulate"];
     let status = cargo(&released).status().context("cannot run cargo build")?;
     ensure!(status.success(), "paceline-simulate could not be built");
-    let program = |profile: &str, name: &str| target_directory().join(profile).join(name);
-    Ok(Programs { random: program("debug", "paceline-random"), simulate: program("release", "paceline-simulate") })
+    Ok(Programs { random, simulate: target_directory().join("release/paceline-simulate") })
 }
 
 /// Prints how long it takes to schedule all recorded clusters in one process that has already read them, as in a

@@ -48,6 +48,19 @@ fn a_crash_costs_the_token_timeout_and_little_more() -> Verdict {
 }
 
 #[test]
+fn a_silent_member_is_reported_before_it_is_lost() -> Verdict {
+    let mut world = World::of_three(1)?;
+    world.run(1000 * MS)?;
+    world.crash(N3, false);
+    world.until_view(&[N1, N2], 5000 * MS)?;
+    let on_time = Notice::Quiet { peer: node(N3), silence: std::time::Duration::from_micros(TOKEN * 3 / 4) };
+    for host in [N1, N2] {
+        assert!(world.notices.contains(&(host, on_time.clone())), "{:?}", world.notices);
+    }
+    Ok(())
+}
+
+#[test]
 fn a_crash_that_the_kernel_tells_costs_round_trips() -> Verdict {
     let mut world = World::of_three(1)?;
     world.crash(N1, true);

@@ -160,7 +160,7 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "self.look = core.next_silence_check(&self.log.members);",
         "self.look = None;",
     )
-    .by("record::tests::the_timeline_tells_why_the_view_changed"),
+    .by("tests::situations::a_silent_member_is_reported_before_it_is_lost"),
     mutant(
         "a single node invites peers although it has no stored ring number for a merge",
         "ring/machine.rs",

@@ -31,7 +31,9 @@ fn all_delivered(world: &World) -> bool {
 impl World {
     /// Creates a world in which no daemon runs.
     fn stopped(options: &RingWorldOptions, seed: u64) -> World {
-        World::new(options, seed, std::time::Instant::now(), Detail::Events, usize::MAX)
+        #[expect(clippy::disallowed_methods, reason = "simulations need a start instant")]
+        let start = std::time::Instant::now();
+        World::new(options, seed, start, Detail::Events, usize::MAX)
     }
 
     /// Creates a world whose nodes are all in one view.

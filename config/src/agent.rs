@@ -36,9 +36,9 @@ pub enum AgentRef {
     Command(CommandLines),
     /// A service that the daemon manages without an agent.
     Service(Service),
-    /// A fence agent that is a resource, as in Pacemaker. Only simulations support it.
+    /// A fence agent that is a resource, as in Pacemaker. Only a CIB has it.
     Fencing(String),
-    /// An agent of another class, such as `lsb`. Only simulations support it.
+    /// An agent of another class, such as `lsb`. Only a CIB has it.
     Other {
         /// Class of the agent.
         class: String,
@@ -170,7 +170,7 @@ impl AgentRef {
     pub fn new(class: &str, provider: Option<&str>, name: &str) -> AgentRef {
         match class {
             "ocf" => AgentRef::Ocf { provider: provider.unwrap_or("heartbeat").to_owned(), kind: name.to_owned() },
-            "stonith" | "fencing" | "fence" => AgentRef::Fencing(name.to_owned()),
+            "stonith" | "fencing" => AgentRef::Fencing(name.to_owned()),
             "systemd" => AgentRef::unit(name),
             class => AgentRef::Other { class: class.to_owned(), name: name.to_owned() },
         }

@@ -229,7 +229,6 @@ fn collect_facts(config: &Config) -> Facts {
         jobs,
         access,
         written,
-        beyond: _,
     } = config;
     let mut facts = Facts::default();
     facts.add_subject(SubjectKind::Cluster, "cluster", setting::cluster(cluster));

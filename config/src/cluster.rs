@@ -49,10 +49,6 @@ pub struct Config {
     /// Nodes, resources and constraints in the form that the scheduler reads.
     #[serde(default)]
     pub written: Configuration,
-    /// Features in the file that this version of the daemon does not support, each with its line. Such a file can be
-    /// simulated and checked, but a running cluster rejects it.
-    #[serde(default)]
-    pub beyond: Vec<String>,
 }
 
 /// Token timeout for `token = "fast"`.

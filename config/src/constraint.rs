@@ -24,14 +24,9 @@ pub struct Constraints {
 }
 
 impl Constraints {
-    /// Returns the rules of all location constraints and the lifetimes of all constraints.
+    /// Returns the rules of all location constraints.
     pub fn rules(&self) -> impl Iterator<Item = &Rule> {
-        let locations =
-            self.locations.iter().flat_map(|it| it.rules().iter().map(|rule| &rule.rule).chain(&it.lifetime));
-        let colocations = self.colocations.iter().filter_map(|it| it.lifetime.as_ref());
-        let orders = self.orders.iter().filter_map(|it| it.lifetime.as_ref());
-        let tickets = self.tickets.iter().filter_map(|it| it.lifetime.as_ref());
-        locations.chain(colocations).chain(orders).chain(tickets)
+        self.locations.iter().filter_map(Location::rule)
     }
 }
 
@@ -64,8 +59,6 @@ pub struct Location {
     pub discovery: Discovery,
     /// Nodes that the resources prefer or avoid.
     pub preference: LocationPreference,
-    /// Rule that must hold for the constraint to apply; `None` for always.
-    pub lifetime: Option<Rule>,
 }
 
 impl Location {
@@ -78,7 +71,6 @@ impl Location {
             role,
             discovery: Discovery::Always,
             preference: LocationPreference::Node(LocationScore { node: node.to_string(), score }),
-            lifetime: None,
         }
     }
 
@@ -89,29 +81,25 @@ impl Location {
     #[must_use]
     pub fn ban_without_probes(id: String, resource: &str, rule: &str) -> Location {
         let rule = Rule::parse(rule).expect("callers pass a fixed rule");
-        let rules = vec![LocationRule { rule, score: RuleScore::Score(Score::NEVER), role: None }];
-        let (subject, preference) = (LocationSubject::Resource(resource.to_owned()), LocationPreference::Rules(rules));
-        Location { id, subject, role: None, discovery: Discovery::Never, preference, lifetime: None }
+        let preference = LocationPreference::Rule(LocationRule { rule, score: RuleScore::Score(Score::NEVER) });
+        let subject = LocationSubject::Resource(resource.to_owned());
+        Location { id, subject, role: None, discovery: Discovery::Never, preference }
     }
 
-    /// Returns the rules that select nodes; none if the constraint names a node.
+    /// Returns the rule that selects nodes; `None` if the constraint names a node.
     #[must_use]
-    pub fn rules(&self) -> &[LocationRule] {
+    pub fn rule(&self) -> Option<&Rule> {
         match &self.preference {
-            LocationPreference::Rules(rules) => rules,
-            LocationPreference::Node(_) => &[],
+            LocationPreference::Rule(it) => Some(&it.rule),
+            LocationPreference::Node(_) => None,
         }
     }
 
-    /// Returns the resource and its node score, if the constraint names both and always applies to all roles.
+    /// Returns the resource and its node score, if the constraint names both and applies to all roles.
     #[must_use]
     pub fn unconditional_score(&self) -> Option<(&str, &LocationScore)> {
         match (&self.subject, &self.preference) {
-            (LocationSubject::Resource(name), LocationPreference::Node(on))
-                if self.role.is_none() && self.lifetime.is_none() =>
-            {
-                Some((name, on))
-            }
+            (LocationSubject::Resource(name), LocationPreference::Node(on)) if self.role.is_none() => Some((name, on)),
             _ => None,
         }
     }
@@ -122,8 +110,8 @@ impl Location {
 pub enum LocationPreference {
     /// The score of a single node.
     Node(LocationScore),
-    /// Scores for all nodes that match a rule.
-    Rules(Vec<LocationRule>),
+    /// The score of all nodes that match a rule.
+    Rule(LocationRule),
 }
 
 /// Score of a node in a location constraint.
@@ -142,8 +130,6 @@ pub struct LocationRule {
     pub rule: Rule,
     /// Score; negative to avoid the nodes.
     pub score: RuleScore,
-    /// Role of the instances to which the rule applies (default: the role of the constraint).
-    pub role: Option<Role>,
 }
 
 /// Score in a location rule.
@@ -190,8 +176,6 @@ pub struct Colocation {
     pub influence: Option<bool>,
     /// Sets of resources, instead of two resources.
     pub sets: Vec<ResourceSet>,
-    /// Rule that must hold for the constraint to apply; `None` for always.
-    pub lifetime: Option<Rule>,
 }
 
 /// Order of two actions, or of sets of actions.
@@ -215,8 +199,6 @@ pub struct OrderConstraint {
     pub then_action: OrderAction,
     /// Sets of resources, instead of two resources.
     pub sets: Vec<ResourceSet>,
-    /// Rule that must hold for the constraint to apply; `None` for always.
-    pub lifetime: Option<Rule>,
 }
 
 /// The default starts resources in order, and stops them in reverse.
@@ -232,7 +214,6 @@ impl Default for OrderConstraint {
             then: String::new(),
             then_action: OrderAction::Start,
             sets: Vec::new(),
-            lifetime: None,
         }
     }
 }
@@ -305,8 +286,6 @@ pub struct TicketConstraint {
     pub role: Option<Role>,
     /// Sets of resources, instead of one resource.
     pub sets: Vec<ResourceSet>,
-    /// Rule that must hold for the constraint to apply; `None` for always.
-    pub lifetime: Option<Rule>,
 }
 
 choice! {
@@ -342,9 +321,6 @@ pub struct ResourceSet {
     pub kind: Option<OrderKind>,
     /// In colocations: score between the members.
     pub score: Option<Score>,
-    /// In colocations: `true` if each member follows the next one, not the previous one (peer: `ordering="listed"`,
-    /// obsolete).
-    pub listed: bool,
 }
 
 /// The default is an empty set whose members depend on each other in order.
@@ -359,7 +335,6 @@ impl Default for ResourceSet {
             action: None,
             kind: None,
             score: None,
-            listed: false,
         }
     }
 }

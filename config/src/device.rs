@@ -68,7 +68,7 @@ pub struct Device {
     pub timeout: Duration,
     /// Delay before fencing, so that of two nodes that fence each other one is faster (default 0).
     pub delay: Duration,
-    /// Per-node values that replace `delay`.
+    /// Delays of single nodes, if `delay` is a table in the cluster file.
     pub node_delays: BTreeMap<NodeId, Duration>,
     /// Maximum of an additional random delay before fencing (default 0).
     pub random_delay: Duration,

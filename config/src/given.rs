@@ -125,12 +125,13 @@ impl OptionTable {
     /// Returns an error if the table has no such option, or if the value is invalid.
     pub fn parse_option(self, name: &str, text: &str) -> Result<ParsedOption, OptionError> {
         let option = self.find_option(name)?;
-        let pacemaker_value = format_value(option.kind, text).filter(|_| !has_several_units(option.kind, text));
-        match pacemaker_value.or_else(|| convert_file_value(option.kind, text)) {
+        let kind = if let ValueKind::PerNode(single) = option.kind { *single } else { option.kind };
+        let pacemaker_value = format_value(kind, text).filter(|_| !has_several_units(kind, text));
+        match pacemaker_value.or_else(|| convert_file_value(kind, text)) {
             Some(value) => Ok(ParsedOption { name: option.name, value }),
             None => Err(OptionError {
                 message: format!("invalid value for {name}: {text:?}"),
-                hint: Some(match option.kind {
+                hint: Some(match kind {
                     ValueKind::Score => "valid values: a whole number, \"mandatory\" or \"never\"".to_owned(),
                     kind => format!("valid values: {}", describe_kind(kind).replace('`', "")),
                 }),
@@ -148,6 +149,7 @@ fn is_scalar(kind: ValueKind) -> bool {
             | ValueKind::Text
             | ValueKind::Duration { .. }
             | ValueKind::Tempo { .. }
+            | ValueKind::PerNode(_)
             | ValueKind::Score
             | ValueKind::Choice(_)
             | ValueKind::Name(_)
@@ -200,7 +202,7 @@ mod tests {
             (OptionTable::Operation, "timeout", "PT1M30S", "timeout = \"1m30s\""),
             (OptionTable::Operation, "on-fail", "standby", "on-fail = \"standby\""),
             (OptionTable::Properties, "stonith-enabled", "false", "fencing-enabled = false"),
-            (OptionTable::Clone, "clone-max", "2", "clone-max = 2"),
+            (OptionTable::Clone, "clone-max", "2", "replicas = 2"),
             (OptionTable::Order, "kind", "Optional", "kind = \"optional\""),
         ] {
             assert_eq!(read(table, name, text), expected);

@@ -69,7 +69,7 @@ pub use given::{OptionError, OptionTable, ParsedOption};
 pub use id::{AlertId, DeviceId, JobId, MAX_NAME, NameError, NodeId, ResourceId, SecretId};
 pub use job::{Job, Schedule};
 pub use link::LinkMode;
-pub use meta::{MetaAttributes, MultipleActive, Requires, RestartType, RollOutFailure};
+pub use meta::{MetaAttributes, MultipleActive, Requires, RollOutFailure};
 pub use nearest::nearest_name;
 pub use node::{Node, NodeRole};
 pub use operation::{OPERATION_TIMEOUT, OnFail, Operation, OperationName, OperationOptions};
@@ -77,7 +77,7 @@ pub use option::{Options, cluster_options};
 pub use order_loop::{DroppedOrder, OrderLoop};
 pub use outlet::Outlet;
 pub use overrides::{NodeMode, Overrides, PlannedMove, TargetRole, Ticket};
-pub use parse::{MAX_FILE, ParsedFile, parse, parse_stored, replace_parts, replicated, supports_property};
+pub use parse::{MAX_FILE, ParsedFile, parse, parse_stored, replace_parts, replicated};
 pub use position::Parameter;
 pub use problem::{Problem, Severity};
 pub use property::{
@@ -95,4 +95,4 @@ pub use secret_source::{SecretSource, SourceError};
 pub use stored_secret::{
     MAX_SECRET, SecretUser, SecretValue, SecretValues, is_secret_file, secrets_in_sets, secrets_named,
 };
-pub use write::{DaemonSettings, FencingSettings, RemoteNodeSettings, WrittenFile, write, write_with_settings};
+pub use write::{DaemonSettings, FencingSettings, RemoteNodeSettings, WrittenFile, write};

@@ -35,26 +35,24 @@ options! {
         allow_migrate: bool = "allow-migrate",
         /// `allow-unhealthy-nodes`: `true` if the resource may run on unhealthy nodes.
         allow_unhealthy_nodes: bool = "allow-unhealthy-nodes",
-        /// `restart-type`: reaction to restarts of a resource that an optional order starts first.
-        restart_type: RestartType = "restart-type",
         /// `promotable`: `true` if the instances of the clone can be promoted.
         promotable: bool = "promotable",
         /// `promoted-max`: maximum number of promoted instances.
         promoted_max: i64 = "promoted-max" | "master-max",
         /// `promoted-node-max`: maximum number of promoted instances per node.
         promoted_node_max: i64 = "promoted-node-max" | "master-node-max",
-        /// `clone-max`: maximum number of instances.
-        clone_max: i64 = "clone-max",
-        /// `clone-node-max`: maximum number of instances per node.
-        clone_node_max: i64 = "clone-node-max",
+        /// `replicas`: maximum number of instances.
+        clone_max: i64 = "clone-max" | "replicas",
+        /// `replicas-per-node`: maximum number of instances per node.
+        clone_node_max: i64 = "clone-node-max" | "replicas-per-node",
         /// `clone-min`: number of instances that must run before resources that are ordered after the clone may start.
         clone_min: i64 = "clone-min",
         /// `max-unavailable`: number of instances that may be down at the same time while a change restarts the clone.
         max_unavailable: i64 = "max-unavailable",
         /// `min-healthy-time`: time for which an instance must run with a new definition before the next one follows.
         min_healthy_time: Duration = "min-healthy-time",
-        /// `on-failure`: reaction if an instance fails while a change restarts the clone.
-        on_failure: RollOutFailure = "on-failure",
+        /// `on-roll-out-failure`: reaction if an instance fails while a change restarts the clone.
+        on_roll_out_failure: RollOutFailure = "on-roll-out-failure",
         /// `spread`: node attribute over whose values the instances are distributed.
         spread: String = "spread",
         /// `globally-unique`: `true` if each instance of the clone is a separate service.
@@ -97,16 +95,6 @@ choice! {
         StopOnly = "stop-only",
         /// Block the resource: neither start nor stop any instance.
         Block = "block",
-    }
-}
-
-choice! {
-    /// Reaction to the restart of another resource that an optional order starts first.
-    RestartType {
-        /// Keep this resource running.
-        Ignore = "ignore",
-        /// Restart this resource too.
-        Restart = "restart",
     }
 }
 

@@ -35,18 +35,18 @@ pub enum NodeRole {
     #[default]
     Member,
     /// The node only votes. It is never fenced, since it runs no resource that could become active twice.
-    Arbiter,
+    VoteOnly,
     /// The node runs resources, but is not part of the ring: it has no vote and connects to every member.
     Remote,
 }
 
 impl NodeRole {
-    /// Returns the role's name in the cluster file: `member`, `arbiter` or `remote`.
+    /// Returns the role's name in the cluster file: `member`, `vote-only` or `remote`.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
             NodeRole::Member => "member",
-            NodeRole::Arbiter => "arbiter",
+            NodeRole::VoteOnly => "vote-only",
             NodeRole::Remote => "remote",
         }
     }
@@ -56,7 +56,7 @@ impl Node {
     /// Returns `true` for a vote-only node.
     #[must_use]
     pub fn is_vote_only(&self) -> bool {
-        self.role == NodeRole::Arbiter
+        self.role == NodeRole::VoteOnly
     }
 
     /// Returns `false` for a node that runs no resources, and for a guest, which is fenced through its resource.

@@ -80,12 +80,6 @@ options! {
         role: Role = "role",
         /// `enabled`: `false` to disable the operation.
         enabled: bool = "enabled",
-        /// `start-delay`: delay before the first call.
-        start_delay: Duration = "start-delay",
-        /// `interval-origin`: time from which intervals are counted.
-        interval_origin: String = "interval-origin",
-        /// `record-pending`: `true` if the cluster records running operations.
-        record_pending: bool = "record-pending",
         /// Role that the resource should have after a failure.
         role_after_failure: Role = "role_after_failure",
     }

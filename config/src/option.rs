@@ -16,7 +16,7 @@ pub use value::Options;
 pub(crate) use value::{OptionValue, options, read_into};
 
 pub(crate) use access::ACCESS;
-pub(crate) use constraint::{COLOCATION, FENCING_LEVEL, LOCATION, LOCATION_RULE, ORDER, RESOURCE_SET, TICKET};
+pub(crate) use constraint::{COLOCATION, FENCING_LEVEL, LOCATION, ORDER, RESOURCE_SET, TICKET};
 pub(crate) use fencing::{FENCING_ACTION, MAX_DELAY};
 pub(crate) use resource::{CLONE, GROUP, META, META_ONLY, OPERATION, RESOURCE, SET, TEMPLATE};
 pub(crate) use table::{
@@ -44,6 +44,8 @@ pub(crate) enum ValueKind {
     Duration { min: Duration, max: Duration },
     /// A duration from `min` to `max`, or `"fast"`.
     Tempo { min: Duration, max: Duration, fast: Duration },
+    /// One value of this type for all nodes, or a table of node names and such values.
+    PerNode(&'static ValueKind),
     /// A whole number, `"mandatory"` or `"never"`.
     Score,
     /// One of these names.
@@ -135,14 +137,10 @@ pub(crate) struct Section {
     pub(crate) later: &'static [(&'static str, &'static str)],
 }
 
-/// Options of `[properties]` that are not cluster properties themselves.
-pub(crate) const FILE_OPTIONS: [&str; 3] = ["peer-defaults", "other", "sets"];
-
 /// Returns the options of `[properties]`: the name in a cluster file, and Pacemaker's name, which [`crate::written`]
 /// uses.
 pub fn cluster_options() -> impl Iterator<Item = (&'static str, &'static str)> + Clone {
-    let options = PROPERTIES.options.iter().filter(|option| !FILE_OPTIONS.contains(&option.name));
-    options.map(|option| (option.name, option.peer.unwrap_or(option.name)))
+    PROPERTIES.options.iter().map(|option| (option.name, option.peer.unwrap_or(option.name)))
 }
 
 impl Section {

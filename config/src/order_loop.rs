@@ -47,8 +47,8 @@ pub struct DroppedOrder {
 }
 
 impl Configuration {
-    /// Returns loops among the ordering constraints that `counts` accepts, at most 50.
-    pub fn order_loops(&self, counts: impl Fn(usize, &OrderConstraint) -> bool) -> Vec<OrderLoop> {
+    /// Returns loops among the ordering constraints whose index `counts` accepts, at most 50.
+    pub fn order_loops(&self, counts: impl Fn(usize) -> bool) -> Vec<OrderLoop> {
         let graph = OrderGraph::build(self, counts);
         let mut rules: Vec<((usize, usize), usize)> = graph.rules.iter().map(|(edge, rule)| (*edge, *rule)).collect();
         // Prefer the loop of the starts, which is easier to understand.
@@ -68,10 +68,10 @@ impl Configuration {
         found
     }
 
-    /// Returns the ordering constraints that must be ignored to break all loops among those that `counts` accepts: the
-    /// weakest one of each loop. Optional constraints are the weakest, then those that are not symmetrical, those with
-    /// the fewest members, and the last ones.
-    pub fn dropped_orders(&self, counts: impl Fn(&OrderConstraint) -> bool) -> Vec<DroppedOrder> {
+    /// Returns the ordering constraints that must be ignored to break all loops: the weakest one of each loop. Optional
+    /// constraints are the weakest, then those that are not symmetrical, those with the fewest members, and the last
+    /// ones.
+    pub fn dropped_orders(&self) -> Vec<DroppedOrder> {
         let mut dropped: Vec<DroppedOrder> = Vec::new();
         let strength = |at: &usize| {
             let order = &self.constraints.orders[*at];
@@ -81,7 +81,7 @@ impl Configuration {
         loop {
             let gone: BTreeSet<usize> = dropped.iter().map(|it| it.order).collect();
             let mut fresh: BTreeSet<usize> = BTreeSet::new();
-            for would_close in self.order_loops(|at, order| !gone.contains(&at) && counts(order)) {
+            for would_close in self.order_loops(|at| !gone.contains(&at)) {
                 let weakest = would_close.orders.iter().min_by_key(|at| strength(at)).copied();
                 // With `require-all = false`, ignoring one constraint may resolve other loops too: search again.
                 let alone = would_close.orders.iter().any(|at| needs_only_one(&self.constraints.orders[*at]));
@@ -141,7 +141,7 @@ struct OrderGraph<'c> {
 }
 
 impl<'c> OrderGraph<'c> {
-    fn build(written: &'c Configuration, counts: impl Fn(usize, &OrderConstraint) -> bool) -> OrderGraph<'c> {
+    fn build(written: &'c Configuration, counts: impl Fn(usize) -> bool) -> OrderGraph<'c> {
         let mut graph = OrderGraph::default();
         for resource in &written.resources {
             graph.add_resource(resource);
@@ -164,7 +164,7 @@ impl<'c> OrderGraph<'c> {
                 }
             }
         }
-        for (at, order) in written.constraints.orders.iter().enumerate().filter(|(at, order)| counts(*at, order)) {
+        for (at, order) in written.constraints.orders.iter().enumerate().filter(|(at, _)| counts(*at)) {
             match (order.kind, order.sets.is_empty()) {
                 (OrderKind::Serialize, _) => {}
                 (_, true) => graph.add_pair(at, order),
@@ -356,9 +356,9 @@ mod tests {
 
     fn dropped(orders: &str) -> Vec<(usize, String)> {
         let configuration = configuration(orders);
-        let dropped = configuration.dropped_orders(|_| true);
+        let dropped = configuration.dropped_orders();
         let gone: Vec<usize> = dropped.iter().map(|it| it.order).collect();
-        assert!(configuration.order_loops(|at, _| !gone.contains(&at)).is_empty(), "{gone:?}");
+        assert!(configuration.order_loops(|at| !gone.contains(&at)).is_empty(), "{gone:?}");
         dropped.into_iter().map(|it| (it.order, it.would_close.path())).collect()
     }
 

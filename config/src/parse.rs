@@ -40,9 +40,7 @@ use value::Located;
 
 pub use clone_constraint::replace_parts;
 pub(crate) use value::join_choices;
-pub(crate) use written::is_only_simulated;
 pub use written::replicas::replicated;
-pub use written::supports_property;
 
 /// Maximum size of a cluster file, in bytes.
 pub const MAX_FILE: usize = 1 << 20;
@@ -81,9 +79,8 @@ fn parse_and_check(text: &str, is_stored: bool) -> ParsedFile {
     let (root, errors) = DeTable::parse_recoverable(text);
     let mended = errors.first().map(|_| syntax::remove_invalid(text, &mut report));
     let root = mended.as_ref().map_or(root, |it| DeTable::parse_recoverable(it).0);
-    let mut draft = ConfigDraft::read(root.get_ref(), &mut report);
+    let draft = ConfigDraft::read(root.get_ref(), &mut report);
     check::check(&draft.config, &draft.spots, &mut report);
-    draft.config.beyond = report.finish_unsupported();
     let config = (!report.has_errors()).then_some(draft.config);
     ParsedFile { config, problems: report.finish(), parameters: draft.spots.parameters }
 }
@@ -127,11 +124,10 @@ impl ConfigDraft {
             alerts,
             jobs,
             access,
-            properties: Properties::from_sets(&written.properties),
+            properties: Properties::from(&written.properties[0].values),
             resource_order: lines.iter().map(|(name, _)| name.clone()).collect(),
             resource_lines: lines.into_iter().collect(),
             written,
-            beyond: Vec::new(),
         };
         ConfigDraft { config, spots }
     }

@@ -1,9 +1,8 @@
 //! Cluster-wide options: `[properties]`. The option table describes them.
 
 use crate::choice::choice;
-use crate::option::{Options, options};
+use crate::option::options;
 use crate::score::Score;
-use crate::written::AttributeSet;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
@@ -46,15 +45,9 @@ properties! {
     unstable_node_delay: Duration = Duration::from_secs(60), "unstable-node-delay";
     /// `startup-fencing`: fence nodes that have not been seen since the cluster started.
     startup_fencing: bool = true, "startup-fencing";
-    /// `concurrent-fencing`: fence several nodes at once.
-    concurrent_fencing: bool = true, "concurrent-fencing";
     /// `priority-fencing-delay`: when two nodes lose contact, the one with the less important services waits this long
     /// before it fences the other. Zero: long enough for the other node's fence device to act first.
     priority_fencing_delay: Duration = Duration::ZERO, "priority-fencing-delay";
-    /// `have-watchdog`: nodes can be relied on to reset themselves.
-    have_watchdog: bool = false, "have-watchdog";
-    /// `fencing-watchdog-timeout`: a duration; a negative number means that the nodes determine it.
-    fencing_watchdog_timeout: String = String::new(), "fencing-watchdog-timeout" | "stonith-watchdog-timeout";
     /// `dc-deadtime`: time to wait after a full stop for nodes that have not been seen yet.
     dc_deadtime: Duration = Duration::from_secs(20), "dc-deadtime";
     /// `no-quorum-policy`: policy for the resources of a partition without quorum.
@@ -63,30 +56,16 @@ properties! {
     symmetric_cluster: bool = true, "symmetric-cluster";
     /// `maintenance-mode`: resources are neither started, stopped nor monitored.
     maintenance_mode: bool = false, "maintenance-mode";
-    /// Default of `managed`. Only CIBs have this property.
-    managed_by_default: bool = true, "is-managed-default";
     /// `override-reminder`: time after which an override counts as forgotten; zero: never.
     override_reminder: Duration = Duration::from_secs(86_400), "override-reminder";
     /// `stop-all-resources`: keep all resources stopped.
     stop_all_resources: bool = false, "stop-all-resources";
-    /// `stop-removed-resources`: stop running resources that are no longer configured.
-    stop_removed_resources: bool = true, "stop-removed-resources" | "stop-orphan-resources";
-    /// `stop-removed-actions`: cancel monitors that are no longer configured.
-    stop_removed_actions: bool = true, "stop-removed-actions" | "cancel-removed-actions" | "stop-orphan-actions";
     /// `start-failure-is-fatal`: a single failed start bans the resource from the node.
     start_failure_is_fatal: bool = true, "start-failure-is-fatal";
-    /// `startup-probes`: check on every node which resources run there before any is started.
-    startup_probes: bool = true, "startup-probes" | "enable-startup-probes";
     /// `batch-limit`: maximum number of actions in flight in the cluster; zero: no limit.
     batch_limit: u32 = 0, "batch-limit";
     /// `node-action-limit`: maximum number of actions in flight on each node; zero: the default.
     node_action_limit: u32 = 0, "node-action-limit";
-    /// `shutdown-lock`: resources of a node that was shut down wait for its return.
-    shutdown_lock: bool = false, "shutdown-lock";
-    /// `shutdown-lock-limit`: maximum time to wait for `shutdown-lock`; zero: no limit.
-    shutdown_lock_limit: Duration = Duration::ZERO, "shutdown-lock-limit";
-    /// `node-pending-timeout`: time until a node that is in the ring but does not join is fenced; zero: never.
-    node_pending_timeout: Duration = Duration::ZERO, "node-pending-timeout";
     /// `node-health-strategy`: effect of the health attributes of nodes.
     node_health_strategy: HealthStrategy = HealthStrategy::None, "node-health-strategy";
     /// `node-health-base`: initial score of every node with `progressive`.
@@ -99,17 +78,8 @@ properties! {
     node_health_red: Score = Score::NEVER, "node-health-red";
     /// `placement-strategy`: use of capacities when nodes are chosen.
     placement_strategy: PlacementStrategy = PlacementStrategy::Default, "placement-strategy";
-    /// `peer-defaults`: use Pacemaker's defaults for options that are not set.
-    peer_defaults: bool = false, "peer-defaults";
-}
-
-impl Properties {
-    /// Merges all sets without a rule; earlier sets take precedence.
-    pub(crate) fn from_sets(sets: &[AttributeSet<PropertyOptions>]) -> Properties {
-        let mut options = PropertyOptions::default();
-        sets.iter().filter(|set| set.rule.is_none()).for_each(|set| options.fill(&set.values));
-        Properties::from(&options)
-    }
+    /// `pacemaker-defaults`: use Pacemaker's defaults for options that are not set.
+    pacemaker_defaults: bool = false, "pacemaker-defaults";
 }
 
 choice! {
@@ -119,12 +89,8 @@ choice! {
         Stop = "stop",
         /// Keep running resources, start none.
         Freeze = "freeze",
-        /// Continue as if quorate.
-        Ignore = "ignore",
         /// Demote promoted instances, stop all other resources.
         Demote = "demote",
-        /// Fence all nodes of the partition.
-        Fence = "fence" | "suicide",
     }
 }
 

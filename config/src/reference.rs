@@ -3,7 +3,6 @@
 use crate::duration::format_duration;
 use crate::option::{FILE, Opt, OptionDefault, ReferenceKind, SECTIONS, Section, ValueKind};
 use crate::parse::join_choices;
-use crate::parse::{is_only_simulated, supports_property};
 
 /// A complete, valid cluster file with comments.
 pub const EXAMPLE: &str = include_str!("reference/example.toml");
@@ -89,7 +88,7 @@ fn push_section(text: &mut String, section: &Section) {
     text.push_str(&format!("\n## {title}\n\n"));
     push_paragraph(text, "", section.meaning);
     text.push('\n');
-    for option in section.options.iter().filter(|option| !is_only_simulated(section, option.name)) {
+    for option in section.options {
         push_paragraph(text, "- ", &format_option(option));
         push_paragraph(text, "  ", option.meaning);
     }
@@ -97,16 +96,7 @@ fn push_section(text: &mut String, section: &Section) {
 }
 
 fn format_option(option: &Opt) -> String {
-    let kind = match option.kind {
-        // Only `simulate` supports sets of properties.
-        ValueKind::Choice(words) if option.name == "of" => {
-            format_choices(&words.iter().copied().filter(|word| *word != "properties").collect::<Vec<_>>())
-        }
-        ValueKind::Choice(words) if option.name == "no-quorum-policy" => format_choices(
-            &words.iter().copied().filter(|word| supports_property(option.name, word)).collect::<Vec<_>>(),
-        ),
-        kind => describe_kind(kind),
-    };
+    let kind = describe_kind(option.kind);
     let mut line = format!("**`{}`**: {kind}; {}.", option.name, describe_default(option.standard));
     if let Some(peer) = option.peer {
         line.push_str(&format!(" In Pacemaker or Corosync: `{}`.", peer.replace(", ", "`, `").replace("`...`", "...")));
@@ -127,6 +117,7 @@ pub(crate) fn describe_kind(kind: ValueKind) -> String {
             let (min, max, fast) = (format_duration(min), format_duration(max), format_duration(fast));
             format!("duration, `\"{min}\"` to `\"{max}\"`, or `\"fast\"` for `\"{fast}\"`")
         }
+        ValueKind::PerNode(kind) => format!("{}, or table of nodes and such values", describe_kind(*kind)),
         ValueKind::Score => "score".to_owned(),
         ValueKind::Choice(words) => format_choices(words),
         ValueKind::Name(noun) => format!("name of a {}", noun_name(noun)),
@@ -189,21 +180,6 @@ fn push_unsupported(text: &mut String) {
             push_paragraph(text, "- ", &format!("in {of}: {}", names.join(", ")));
         }
     }
-    text.push('\n');
-    push_paragraph(
-        text,
-        "",
-        "Only `paceline simulate` and `paceline check` accept these options. A cluster rejects them.",
-    );
-    text.push('\n');
-    for section in SECTIONS {
-        let options = section.options.iter().filter(|option| is_only_simulated(section, option.name));
-        let names: Vec<String> = options.map(|option| format!("`{}`", option.name)).collect();
-        if !names.is_empty() {
-            push_paragraph(text, "- ", &format!("in `{}`: {}", section.header, names.join(", ")));
-        }
-    }
-    push_paragraph(text, "- ", "the values `\"ignore\"` and `\"fence\"` of `no-quorum-policy`");
 }
 
 /// Appends wrapped text. The first line begins with `mark`, and the others are indented by its width.

@@ -53,21 +53,9 @@ pub(crate) struct Report<'t> {
     warnings: Vec<Finding>,
     uncounted: usize,
     broken_lines: BTreeSet<u32>,
-    beyond: Vec<Unsupported>,
     /// Set if a cluster already uses the text.
     is_stored: bool,
 }
-
-/// A feature that the scheduler supports, but not this version of the daemon.
-struct Unsupported {
-    what: String,
-    first: Range<usize>,
-    /// Positions of the feature in the text. A table may be read twice, so this is a set.
-    places: BTreeSet<usize>,
-}
-
-/// Maximum number of unsupported features kept.
-const MAX_UNSUPPORTED: usize = 100;
 
 impl<'t> Report<'t> {
     pub(crate) fn new(text: &'t str, is_stored: bool) -> Self {
@@ -78,7 +66,6 @@ impl<'t> Report<'t> {
             warnings: Vec::new(),
             uncounted: 0,
             broken_lines: BTreeSet::new(),
-            beyond: Vec::new(),
         }
     }
 
@@ -145,30 +132,6 @@ impl<'t> Report<'t> {
         } else {
             self.warnings.push(Finding { severity: Severity::Warning, span, message, hint });
         }
-    }
-
-    /// Records a feature, named by `what`, that the scheduler supports, but not this version of the daemon.
-    pub(crate) fn unsupported(&mut self, span: Range<usize>, what: &str) {
-        if let Some(known) = self.beyond.iter_mut().find(|known| known.what == what) {
-            known.places.insert(span.start);
-        } else if self.beyond.len() < MAX_UNSUPPORTED {
-            self.beyond.push(Unsupported { what: what.to_owned(), places: BTreeSet::from([span.start]), first: span });
-        }
-    }
-
-    /// Returns the features given to [`Report::unsupported`], each with its first line, and adds a warning for each.
-    pub(crate) fn finish_unsupported(&mut self) -> Vec<String> {
-        let beyond = std::mem::take(&mut self.beyond);
-        let mut words = Vec::with_capacity(beyond.len());
-        for Unsupported { what, first, places } in beyond {
-            let times = if places.len() > 1 { format!(", {} times", places.len()) } else { String::new() };
-            words.push(format!("{what} (line {}{times})", self.line(first.start)));
-            let message = format!("unsupported in this version: {what}{times}");
-            let hint =
-                "`paceline simulate` and `paceline check` support it; `apply` and `cluster init` reject the file";
-            self.warning(first, message, Some(hint.to_owned()));
-        }
-        words
     }
 
     /// Returns the problems in the order of the text. If there are too many, errors take precedence over warnings.

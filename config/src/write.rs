@@ -1,6 +1,6 @@
 //! Writes a configuration as a readable cluster file, and lists the parts that the file cannot express.
 //!
-//! Values that fit an option are written under its name, others as text under `meta`, `other` or `options`. To be sure
+//! Values that fit an option are written under its name, others as text under `meta` or `options`. To be sure
 //! that a file for an imported configuration is complete, parse it again ([`crate::parse`]) and compare.
 
 mod access;
@@ -16,8 +16,9 @@ use crate::device::Confirm;
 use crate::id::NodeId;
 use crate::option::{DEFAULTS_OPERATION, DEFAULTS_RESOURCE, Options, PROPERTIES};
 use crate::pacemaker_value::parse_boolean;
+use crate::property::PropertyOptions;
 use crate::score::Score;
-use crate::written::{AttributeSet, Configuration, FencingTarget, Node, NodeKind, Value};
+use crate::written::{AttributeSet, Configuration, FencingTarget, Node, NodeKind, Value, strongest_first};
 pub(crate) use constraint::set_options;
 pub use device::FencingSettings;
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,12 +32,6 @@ pub struct WrittenFile {
     pub text: String,
     /// Parts that were left out or need a check, one phrase each.
     pub left_out: Vec<String>,
-}
-
-/// Writes a configuration. `name` is the name of the cluster if the configuration has none.
-#[must_use]
-pub fn write(configuration: &Configuration, name: &str) -> WrittenFile {
-    write_with_settings(configuration, &DaemonSettings::default(), name)
 }
 
 /// Settings of a cluster file that the scheduler does not read.
@@ -63,9 +58,9 @@ pub struct RemoteNodeSettings {
     pub guest_of: Option<String>,
 }
 
-/// Like [`write`], with the settings that the scheduler does not read.
+/// Writes a configuration. `name` is the name of the cluster if the configuration has none.
 #[must_use]
-pub fn write_with_settings(
+pub fn write(
     configuration: &Configuration,
     DaemonSettings { fencing, alerts, access, two_node, remote_nodes }: &DaemonSettings,
     name: &str,
@@ -221,20 +216,12 @@ impl Writer {
 
     fn write_properties(&mut self, configuration: &Configuration) {
         let mut table = Table::with_name("properties");
-        table.push_line("peer-defaults", "true");
-        let (mut own, mut more) = split_sets(&configuration.properties);
-        // The importer puts options with old names into a last set with the lowest score. Add those not set yet.
-        if let Some((last, others)) = more.split_last()
-            && others.is_empty()
-            && last.rule.is_none()
-            && last.score.is_never()
-        {
-            own.fill(&last.values.texts());
-            more = others;
-        }
-        let plain = own.iter().filter(|value| !matches!(value.name.as_str(), "cluster-name")).cloned();
-        table.push_options(PROPERTIES.options, &plain.collect::<Vec<_>>(), "other", &mut self.left_out);
-        table.push_sets("properties", more, &mut self.left_out);
+        table.push_line("pacemaker-defaults", "true");
+        let mut options = PropertyOptions::default();
+        strongest_first(&configuration.properties).for_each(|set| options.fill(&set.values));
+        options.cluster_name = None;
+        let others = table.push_options(PROPERTIES.options, options.texts(), "the cluster", &mut self.left_out);
+        self.left_out.extend(others.iter().map(|it| format!("the property {}, which paceline does not have", it.name)));
         self.push_table(table);
     }
 
@@ -243,12 +230,15 @@ impl Writer {
         let (operation, more_operation) = split_sets(&configuration.operation_defaults);
         if !resource.is_empty() {
             let mut table = Table::with_name("defaults.resource");
-            table.push_options(DEFAULTS_RESOURCE.options, &resource, "meta", &mut self.left_out);
+            let others = table.push_options(DEFAULTS_RESOURCE.options, resource, "all resources", &mut self.left_out);
+            table.push_values("meta", &others, &mut self.left_out);
             self.push_table(table);
         }
         if !operation.is_empty() {
             let mut table = Table::with_name("defaults.operation");
-            table.push_options(DEFAULTS_OPERATION.options, &operation, "options", &mut self.left_out);
+            let others =
+                table.push_options(DEFAULTS_OPERATION.options, operation, "all operations", &mut self.left_out);
+            table.push_values("options", &others, &mut self.left_out);
             self.push_table(table);
         }
         self.write_default_sets("resource", more_resource);

@@ -24,7 +24,7 @@ pub use resource::{Resource, ResourceKind, Tag};
 pub use rule::{Combine, Comparison, Condition, DateParts, DateTest, Rule, ValueSource, ValueType};
 
 use crate::agent::AgentRef;
-use crate::constraint::{Constraints, Location, RuleScore};
+use crate::constraint::{Constraints, LocationPreference, LocationRule, RuleScore};
 use crate::id::ResourceId;
 use crate::meta::MetaAttributes;
 use crate::operation::{Operation, OperationOptions};
@@ -88,7 +88,6 @@ impl Configuration {
         let resources = self.resources.iter().flat_map(Resource::with_contents).chain(&self.templates);
         let mut rules: Vec<(&str, &Rule)> = resources.flat_map(Resource::rules).collect();
         rules.extend(set_rules(&self.resource_defaults).chain(set_rules(&self.operation_defaults)));
-        rules.extend(set_rules(&self.properties));
         rules
     }
 
@@ -115,8 +114,10 @@ impl Configuration {
         let tested = self.conditions().into_iter();
         let tested = tested
             .filter_map(|it| if let Condition::Attribute { attribute, .. } = it { Some(attribute) } else { None });
-        let rules = self.constraints.locations.iter().flat_map(Location::rules);
-        let scores = rules.filter_map(|it| if let RuleScore::Attribute(name) = &it.score { Some(name) } else { None });
+        let scores = self.constraints.locations.iter().filter_map(|it| match &it.preference {
+            LocationPreference::Rule(LocationRule { score: RuleScore::Attribute(name), .. }) => Some(name),
+            _ => None,
+        });
         let compared = self.constraints.colocations.iter().flat_map(|it| &it.node_attribute);
         let spread = self.resources.iter().flat_map(|it| self.spread_attributes(it));
         tested.chain(scores).chain(compared).cloned().chain(spread).collect()

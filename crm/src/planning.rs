@@ -100,7 +100,6 @@ impl Situation<'_> {
         let mut input = input::Situation {
             now_ms: i64::try_from(self.wall_ms).unwrap_or(i64::MAX),
             quorate: self.quorum.keeps_services(),
-            never_quorate: false,
             dc: self.dc.map(ToString::to_string),
             configuration: configuration::active_configuration(self, settings),
             status: status::node_statuses(self),

@@ -54,13 +54,6 @@ pub(crate) fn to_typed_sets<T: Options>(sets: Vec<AttributeSet>) -> Vec<Attribut
     sets.into_iter().map(typed).collect()
 }
 
-/// Removes the options for which `keep` returns `false`.
-pub(crate) fn retain_options<T: Options>(options: &mut T, keep: impl FnMut(&Value) -> bool) {
-    let mut texts = options.texts();
-    texts.retain(keep);
-    *options = T::of(texts.iter().filter_map(|value| Some((value.name.as_str(), value.value.as_deref()?))));
-}
-
 /// Combines rules into one that holds if any of them holds. Returns `None` if there are no rules.
 pub(crate) fn any_rule(mut rules: Vec<Rule>, owner: &str) -> Option<Rule> {
     if rules.len() > 1 {

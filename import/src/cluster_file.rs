@@ -1,7 +1,7 @@
 //! Writes the configuration of a [`Situation`] as a cluster file, or replaces it by a cluster file.
 
 use crate::ids::replace_node_ids;
-use config::{WrittenFile, parse, write};
+use config::{DaemonSettings, WrittenFile, parse, write};
 use scheduler::situation::{Node, Presence, Situation};
 
 /// Writes the configuration of a situation as a cluster file. `name` is the name of the cluster if the CIB has none.
@@ -10,7 +10,7 @@ use scheduler::situation::{Node, Presence, Situation};
 pub fn cluster_file(situation: &Situation, name: &str) -> WrittenFile {
     let mut configuration = (*situation.configuration).clone();
     let unsaid = replace_node_ids(&mut configuration);
-    let mut written = write(&configuration, name);
+    let mut written = write(&configuration, &DaemonSettings::default(), name);
     written.left_out.extend(unsaid);
     add_errors(&mut written);
     written

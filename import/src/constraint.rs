@@ -1,20 +1,25 @@
 //! Reads constraints and the fencing topology.
 
 use crate::attributes::any_rule;
+use crate::ids::name_condition;
 use crate::resource::boolean_attribute;
 use crate::xml::{Element, Xml};
 use crate::{ReadError, rule};
 use config::{Role, Score};
 use scheduler::situation::{
-    Colocation, Constraints, Discovery, FencingLevel, FencingTarget, Location, LocationPreference, LocationScore,
-    LocationSubject, LossPolicy, OrderAction, OrderConstraint, OrderKind, ResourceSet, Rule, TicketConstraint,
+    Colocation, Combine, Comparison, Condition, Constraints, Discovery, FencingLevel, FencingTarget, Location,
+    LocationPreference, LocationRule, LocationScore, LocationSubject, LossPolicy, OrderAction, OrderConstraint,
+    OrderKind, ResourceSet, Rule, RuleScore, TicketConstraint,
 };
 use scheduler::word;
 
 /// Child elements that any constraint can have.
+#[derive(Default)]
 struct ConstraintChildren {
-    rules: Vec<scheduler::situation::LocationRule>,
+    rules: Vec<(LocationRule, Option<Role>)>,
     sets: Vec<ResourceSet>,
+    /// Indexes of the sets with `ordering="listed"`.
+    listed: Vec<usize>,
     lifetime: Option<Rule>,
 }
 
@@ -23,15 +28,21 @@ pub(crate) fn read_constraints<'a>(
     xml: &mut Xml<'a>,
     parent: &Element<'a>,
     into: &mut Constraints,
+    left_out: &mut Vec<String>,
 ) -> Result<(), ReadError> {
     xml.for_each_child(parent, &mut |xml, element| {
         if !matches!(element.name, "rsc_location" | "rsc_colocation" | "rsc_order" | "rsc_ticket") {
             return xml.skip(&element);
         }
-        let inner = read_children(xml, &element)?;
+        let mut inner = read_children(xml, &element)?;
+        // With exclusive discovery, a rule that holds for no node would ban the resource from all nodes.
+        let has_rule = element.name == "rsc_location" && discovery(&element) != Discovery::Exclusive;
+        if inner.lifetime.take_if(|_| !has_rule).is_some() {
+            left_out.push(format!("the lifetime of the constraint {}, which now always applies", element.text("id")));
+        }
         match element.name {
-            "rsc_location" => into.locations.extend(location(&element, inner)),
-            "rsc_colocation" => into.colocations.extend(colocation(&element, inner)),
+            "rsc_location" => into.locations.extend(locations(&element, inner)),
+            "rsc_colocation" => into.colocations.extend(colocations(&element, inner)),
             "rsc_order" => into.orders.push(order(&element, inner)),
             _ => into.tickets.extend(ticket(&element, inner)),
         }
@@ -40,11 +51,16 @@ pub(crate) fn read_constraints<'a>(
 }
 
 fn read_children<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Result<ConstraintChildren, ReadError> {
-    let mut inner = ConstraintChildren { rules: Vec::new(), sets: Vec::new(), lifetime: None };
+    let mut inner = ConstraintChildren::default();
     xml.for_each_child(element, &mut |xml, child| {
         match child.name {
             "rule" => inner.rules.extend(rule::read_location_rule(xml, &child)?),
-            "resource_set" => inner.sets.extend(read_resource_set(xml, &child)?),
+            "resource_set" => {
+                let set = read_resource_set(xml, &child)?;
+                let is_listed = child.get("ordering").is_some_and(|word| !word.eq_ignore_ascii_case("group"));
+                inner.listed.extend((is_listed && set.is_some()).then_some(inner.sets.len()));
+                inner.sets.extend(set);
+            }
             "lifetime" => {
                 let mut rules = Vec::new();
                 xml.for_each_named(&child, "rule", &mut |xml, child| {
@@ -87,11 +103,16 @@ fn read_resource_set<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Result<Opt
         action: action_attribute(element, "action"),
         kind: element.get("kind").map(order_kind),
         score: element.get("score").and_then(word::parse_score),
-        listed: element.get("ordering").is_some_and(|word| !word.eq_ignore_ascii_case("group")),
     }))
 }
 
-fn location(element: &Element, inner: ConstraintChildren) -> Option<Location> {
+fn discovery(element: &Element) -> Discovery {
+    element.get("resource-discovery").and_then(Discovery::parse).unwrap_or_default()
+}
+
+/// Returns one constraint for the node, or one for each rule. A lifetime becomes a part of the rules.
+fn locations(element: &Element, inner: ConstraintChildren) -> Vec<Location> {
+    let Ok(role) = role_attribute(element, "role") else { return Vec::new() };
     let subject = if let Some(resource) = element.owned("rsc") {
         LocationSubject::Resource(resource)
     } else if let Some(pattern) = element.get("rsc-pattern") {
@@ -102,25 +123,55 @@ fn location(element: &Element, inner: ConstraintChildren) -> Option<Location> {
     } else {
         LocationSubject::Sets(inner.sets)
     };
-    let preference = if let Some(node) = element.owned("node") {
+    let (id, discovery) = (element.text("id"), discovery(element));
+    let all_of = |conditions| Rule { id: id.clone(), combine: Combine::And, conditions };
+    let mut rules = inner.rules;
+    if let Some(node) = element.owned("node") {
         let score = element.get("score").and_then(word::parse_score).unwrap_or_default();
-        LocationPreference::Node(LocationScore { node, score })
-    } else if inner.rules.is_empty() {
-        return None;
-    } else {
-        LocationPreference::Rules(inner.rules)
+        if inner.lifetime.is_none() {
+            let preference = LocationPreference::Node(LocationScore { node, score });
+            return vec![Location { id, subject, role, discovery, preference }];
+        }
+        let rule = all_of(vec![name_condition(Comparison::Equal, Some(node))]);
+        rules = vec![(LocationRule { rule, score: RuleScore::Score(score) }, None)];
+    }
+    let convert = |(mut it, own_role): (LocationRule, Option<Role>)| {
+        if let Some(lifetime) = inner.lifetime.clone() {
+            it.rule = all_of(vec![Condition::Rule(it.rule), Condition::Rule(lifetime)]);
+        }
+        let mut subject = subject.clone();
+        if let (LocationSubject::Sets(sets), Some(_)) = (&mut subject, own_role) {
+            sets.iter_mut().for_each(|set| set.role = None);
+        }
+        Location {
+            id: id.clone(),
+            subject,
+            role: own_role.or(role),
+            discovery,
+            preference: LocationPreference::Rule(it),
+        }
     };
-    Some(Location {
-        id: element.text("id"),
-        subject,
-        role: role_attribute(element, "role").ok()?,
-        discovery: element.get("resource-discovery").and_then(Discovery::parse).unwrap_or_default(),
-        preference,
-        lifetime: inner.lifetime,
-    })
+    rules.into_iter().map(convert).collect()
 }
 
-fn colocation(element: &Element, inner: ConstraintChildren) -> Option<Colocation> {
+/// Returns a colocation. In a listed set, each member follows the next one, so its members are reversed. Among several
+/// sets, this needs a colocation of its own, because the first and the last member connect the sets.
+fn colocations(element: &Element, inner: ConstraintChildren) -> Vec<Colocation> {
+    let Some(mut whole) = colocation(element, inner.sets) else { return Vec::new() };
+    let mut all = Vec::new();
+    for at in inner.listed {
+        let mut set = whole.sets[at].clone();
+        if set.sequential && set.score.unwrap_or(whole.score) > Score::ZERO {
+            set.members.reverse();
+            all.push(Colocation { sets: vec![set], ..whole.clone() });
+            whole.sets[at].score = Some(Score::ZERO);
+        }
+    }
+    all.extend((all.is_empty() || whole.sets.len() > 1).then_some(whole));
+    all
+}
+
+fn colocation(element: &Element, sets: Vec<ResourceSet>) -> Option<Colocation> {
     Some(Colocation {
         id: element.text("id"),
         score: element.get("score").and_then(word::parse_score).unwrap_or_default(),
@@ -130,8 +181,7 @@ fn colocation(element: &Element, inner: ConstraintChildren) -> Option<Colocation
         primary_role: role_attribute(element, "with-rsc-role").ok()?,
         node_attribute: element.owned("node-attribute"),
         influence: boolean_attribute(element, "influence"),
-        sets: inner.sets,
-        lifetime: inner.lifetime,
+        sets,
     })
 }
 
@@ -153,7 +203,6 @@ fn order(element: &Element, inner: ConstraintChildren) -> OrderConstraint {
         then: element.text("then"),
         then_action: action_attribute(element, "then-action").unwrap_or(first_action),
         sets: inner.sets,
-        lifetime: inner.lifetime,
     }
 }
 
@@ -170,7 +219,6 @@ fn ticket(element: &Element, inner: ConstraintChildren) -> Option<TicketConstrai
         resource: element.text("rsc"),
         role: role_attribute(element, "rsc-role").ok()?,
         sets: inner.sets,
-        lifetime: inner.lifetime,
     })
 }
 

@@ -1,14 +1,13 @@
 //! Converts a CIB to a cluster file that a running cluster accepts. Data about the Pacemaker cluster itself is dropped,
 //! resources that fence become fence devices, and other losses are listed.
 
-use crate::attributes::retain_options;
 use crate::xml::{References, Xml};
 use crate::{ReadError, access, alert, bundle, cluster_file, fencing, ids, merge, remote, repair, secret, unsupported};
 use config::{
-    Access, AgentRef, Alert, DaemonSettings, OperationOptions, PropertyOptions, WATCHDOG, WrittenFile, cluster_options,
-    format_duration, write_with_settings,
+    Access, AgentRef, Alert, DaemonSettings, OperationOptions, WATCHDOG, WrittenFile, cluster_options, format_duration,
+    write,
 };
-use scheduler::situation::{Configuration, NodeKind, Resource};
+use scheduler::situation::{Configuration, NodeKind, Resource, Value};
 use std::time::Duration;
 
 /// Cluster options in which Pacemaker stores data about itself.
@@ -54,7 +53,8 @@ pub fn convert_cib(text: &str, name: &str) -> Result<WrittenFile, ReadError> {
 pub fn convert_cib_with_sbd(text: &str, name: &str, sbd_settings: &str) -> Result<WrittenFile, ReadError> {
     let (situation, forms) = crate::situation::read(text)?;
     let mut configuration = Configuration::clone(&situation.configuration);
-    let mut left_out = ids::replace_node_ids(&mut configuration);
+    let mut left_out = forms.left_out;
+    left_out.extend(ids::replace_node_ids(&mut configuration));
     // Merged sets have no invalid values.
     let resources = configuration.resources.iter_mut().chain(&mut configuration.templates);
     resources.for_each(|it| prepare_resource(it, &mut left_out));
@@ -86,8 +86,7 @@ pub fn convert_cib_with_sbd(text: &str, name: &str, sbd_settings: &str) -> Resul
         left_out.push(format!("the access control, which was disabled ({ACCESS_SWITCH})"));
         access = Access::default();
     }
-    let mut written =
-        write_with_settings(&configuration, &DaemonSettings { fencing, alerts, access, two_node, remote_nodes }, name);
+    let mut written = write(&configuration, &DaemonSettings { fencing, alerts, access, two_node, remote_nodes }, name);
     written.left_out.extend(left_out);
     repair::remove_refused(&mut written);
     cluster_file::add_errors(&mut written);
@@ -109,42 +108,27 @@ fn inline_templates(configuration: &mut Configuration, bundles: &[bundle::Bundle
     crate::references::remove_references(configuration, &gone);
 }
 
-fn is_known_property(property: &str) -> bool {
-    property == "cluster-name" || cluster_options().any(|(name, peer)| name == property || peer == property)
-}
-
 /// Returns `true` for a property that is no option of a cluster manager. Agents keep their state in such properties.
 #[must_use]
 pub fn is_agent_property(name: &str) -> bool {
-    !is_known_property(name)
-        && !INTERNAL_OPTIONS.iter().chain(&TUNING_OPTIONS).chain(&[ACCESS_SWITCH]).any(|it| *it == name)
+    let converted = [ACCESS_SWITCH, "cluster-name", "fencing-timeout", "fencing-watchdog-timeout"];
+    !cluster_options().any(|(own, peer)| own == name || peer == name)
+        && !INTERNAL_OPTIONS.iter().chain(&TUNING_OPTIONS).chain(&converted).any(|it| *it == name)
 }
 
 /// Removes cluster options that paceline does not have, and those in which Pacemaker stores data about itself. Returns
 /// `true` if access control was enabled.
 fn filter_properties(configuration: &mut Configuration, left_out: &mut Vec<String>) -> bool {
     let mut has_access_control = false;
-    for set in &mut configuration.properties {
-        retain_options(&mut set.values, |value| {
-            if value.name == ACCESS_SWITCH {
-                has_access_control |=
-                    value.value.as_deref().and_then(config::pacemaker_value::parse_boolean) == Some(true);
-                return false;
-            }
-            if INTERNAL_OPTIONS.contains(&value.name.as_str()) {
-                return false;
-            }
-            let known = is_known_property(&value.name);
-            if !known {
-                let text = value.value.as_deref().unwrap_or_default();
-                let later =
-                    if is_agent_property(&value.name) { "; --replace-pacemaker keeps it for agents" } else { "" };
-                left_out.push(format!("the property {} = {text:?}, which paceline does not have{later}", value.name));
-            }
-            known
-        });
+    for Value { name, value } in configuration.properties.iter_mut().flat_map(|set| set.values.others.drain(..)) {
+        let text = value.unwrap_or_default();
+        if name == ACCESS_SWITCH {
+            has_access_control |= config::pacemaker_value::parse_boolean(&text) == Some(true);
+        } else if !INTERNAL_OPTIONS.contains(&name.as_str()) {
+            let later = if is_agent_property(&name) { "; --replace-pacemaker keeps it for agents" } else { "" };
+            left_out.push(format!("the property {name} = {text:?}, which paceline does not have{later}"));
+        }
     }
-    configuration.properties.retain(|set| set.values != PropertyOptions::default());
     has_access_control
 }
 
@@ -157,7 +141,7 @@ fn remove_order_loops(configuration: &mut Configuration, left_out: &mut Vec<Stri
             left_out.push(format!("the reverse of the order {}: each side would wait for the other", order.id));
         }
     }
-    let dropped = configuration.dropped_orders(|order| order.lifetime.is_none());
+    let dropped = configuration.dropped_orders();
     for it in &dropped {
         let id = &configuration.constraints.orders[it.order].id;
         left_out.push(format!("the order {id}: {} would wait for each other", it.would_close.path()));

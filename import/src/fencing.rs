@@ -1,7 +1,7 @@
 //! Converts fence devices, which are resources in Pacemaker, to devices of a cluster file. Constraints on them are
 //! dropped, because every node can use every device. But a device that must avoid one node is the device of this node.
 
-use crate::{attributes::retain_options, plugin, secret};
+use crate::{plugin, secret};
 use config::{Device, DeviceId, FencingSettings, Level, NodeId, WATCHDOG};
 use scheduler::situation::{Configuration, FencingTarget, NodeKind, Resource, ResourceKind};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +16,11 @@ pub(crate) fn extract_fencing(
 ) -> FencingSettings {
     let members = configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member);
     let nodes: Vec<NodeId> = members.filter_map(|node| NodeId::new(&node.name).ok()).collect();
-    let timeout = take_fencing_timeout(configuration, left_out);
+    let timeout = read_timeout(
+        take_property(configuration, "fencing-timeout").as_deref(),
+        "the property stonith-timeout",
+        left_out,
+    );
     let mut fencing = FencingSettings::default();
     let mut gone: BTreeSet<String> = BTreeSet::new();
     let templates = configuration.templates.clone();
@@ -80,20 +84,10 @@ fn has_watchdog(fencing: &FencingSettings) -> bool {
     fencing.devices.iter().any(|device| device.agent == WATCHDOG)
 }
 
-/// Removes the cluster option `fencing-timeout` and returns its value, which is the default timeout of all devices.
-fn take_fencing_timeout(configuration: &mut Configuration, left_out: &mut Vec<String>) -> Option<Duration> {
-    let mut configured = None;
-    for set in &mut configuration.properties {
-        retain_options(&mut set.values, |value| {
-            let is_it = value.name == "fencing-timeout";
-            if is_it {
-                configured =
-                    configured.or(read_timeout(value.value.as_deref(), "the property stonith-timeout", left_out));
-            }
-            !is_it
-        });
-    }
-    configured
+/// Removes a property that only Pacemaker has from the merged sets, and returns its value.
+fn take_property(configuration: &mut Configuration, name: &str) -> Option<String> {
+    let values = &mut configuration.properties.first_mut()?.values.others;
+    values.extract_if(.., |it| it.name == name).next()?.value
 }
 
 /// Returns a timeout of fencing. For an invalid one, Pacemaker uses its default.
@@ -106,6 +100,12 @@ pub(crate) fn read_timeout(text: Option<&str>, of: &str, left_out: &mut Vec<Stri
     timeout
 }
 
+/// Returns `true` if Pacemaker has recorded that all nodes have a watchdog.
+pub(crate) fn has_watchdogs(configuration: &Configuration) -> bool {
+    let mut values = configuration.properties.iter().filter_map(|set| set.values.other("have-watchdog"));
+    values.any(|it| config::pacemaker_value::parse_boolean(it) == Some(true))
+}
+
 /// Adds a watchdog device if the cluster options enable watchdog fencing and there is no device for it.
 fn add_watchdog(
     configuration: &mut Configuration,
@@ -113,12 +113,8 @@ fn add_watchdog(
     fencing: &mut FencingSettings,
     left_out: &mut Vec<String>,
 ) {
-    let has = configuration.properties.iter().any(|set| set.values.have_watchdog == Some(true));
-    let mut waits = false;
-    for set in &mut configuration.properties {
-        waits |= set.values.fencing_watchdog_timeout.take().is_some_and(|timeout| timeout != "0");
-    }
-    if !has || !waits || has_watchdog(fencing) {
+    let waits = take_property(configuration, "fencing-watchdog-timeout").is_some_and(|timeout| timeout != "0");
+    if !has_watchdogs(configuration) || !waits || has_watchdog(fencing) {
         return;
     }
     if let Some(device) = fencing.devices.iter().find(|device| device.agent == config::SBD) {

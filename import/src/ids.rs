@@ -31,7 +31,6 @@ struct IdReplacer {
 
 impl IdReplacer {
     fn convert_configuration(&mut self, configuration: &mut Configuration) {
-        self.convert_sets(&mut configuration.properties);
         self.convert_sets(&mut configuration.resource_defaults);
         self.convert_sets(&mut configuration.operation_defaults);
         for node in &mut configuration.nodes {
@@ -41,23 +40,13 @@ impl IdReplacer {
         for resource in configuration.resources.iter_mut().chain(&mut configuration.templates) {
             self.convert_resource(resource);
         }
-        let constraints = &mut configuration.constraints;
-        for location in &mut constraints.locations {
-            if let LocationPreference::Rules(rules) = &mut location.preference {
-                for rule in rules {
-                    if matches!(&rule.score, RuleScore::Attribute(attribute) if attribute == ID_ATTRIBUTE) {
-                        self.unsaid.push(format!("the rule {}: its score is a node id", rule.rule.id));
-                    }
-                    self.convert_rule(&mut rule.rule);
+        for location in &mut configuration.constraints.locations {
+            if let LocationPreference::Rule(rule) = &mut location.preference {
+                if matches!(&rule.score, RuleScore::Attribute(attribute) if attribute == ID_ATTRIBUTE) {
+                    self.unsaid.push(format!("the rule {}: its score is a node id", rule.rule.id));
                 }
+                self.convert_rule(&mut rule.rule);
             }
-        }
-        let lifetimes = constraints.locations.iter_mut().map(|it| &mut it.lifetime);
-        let lifetimes = lifetimes.chain(constraints.colocations.iter_mut().map(|it| &mut it.lifetime));
-        let lifetimes = lifetimes.chain(constraints.orders.iter_mut().map(|it| &mut it.lifetime));
-        let lifetimes = lifetimes.chain(constraints.tickets.iter_mut().map(|it| &mut it.lifetime));
-        for rule in lifetimes.flatten() {
-            self.convert_rule(rule);
         }
     }
 
@@ -133,7 +122,8 @@ impl IdReplacer {
     }
 }
 
-fn name_condition(comparison: Comparison, value: Option<String>) -> Condition {
+/// Returns a condition on the name of the node.
+pub(crate) fn name_condition(comparison: Comparison, value: Option<String>) -> Condition {
     Condition::Attribute {
         id: String::new(),
         attribute: NAME_ATTRIBUTE.to_owned(),

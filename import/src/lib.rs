@@ -13,6 +13,7 @@ mod constraint;
 mod convert;
 mod device;
 mod fencing;
+mod fixed;
 mod ids;
 mod legacy;
 mod merge;
@@ -32,6 +33,7 @@ mod xml;
 
 pub use cluster_file::{cluster_file, with_cluster_file};
 pub use convert::{TUNING_OPTIONS, convert_cib, convert_cib_with_sbd, is_agent_property};
+pub use fixed::is_fixed_behavior;
 pub use legacy::{current_option, current_value};
 pub use plugin::replace_plugin;
 pub use stack::find_stack_clients;
@@ -60,16 +62,26 @@ pub fn read(text: &str) -> Result<Situation, ReadError> {
     read_converted(text).map(|(situation, _)| situation)
 }
 
-/// Like [`read`], and also returns `true` if bundles, guests or connections were converted.
+/// Note of [`read_converted`] for a CIB with bundles, guests or connections.
+pub const CONVERTED_NOTE: &str = "bundles, remote nodes and guests are converted: `paceline config import` lists the \
+    differences; in this simulation, a guest does not start or stop with its resource";
+
+/// Like [`read`], and also returns a note for each difference between the situation and the CIB.
 ///
 /// # Errors
 ///
 /// The same as for [`read`].
-pub fn read_converted(text: &str) -> Result<(Situation, bool), ReadError> {
+pub fn read_converted(text: &str) -> Result<(Situation, Vec<String>), ReadError> {
     let (mut situation, forms) = situation::read(text)?;
-    situation.configuration_mut().apply_templates(true);
-    let is_converted = migrated::convert_situation(&mut situation, forms);
-    Ok((situation, is_converted))
+    let mut notes: Vec<String> = forms.left_out.iter().map(|it| format!("left out: {it}")).collect();
+    situation.quorate |= forms.ignores_quorum;
+    let configuration = situation.configuration_mut();
+    configuration.apply_templates(true);
+    configuration.fence_devices.extend(fencing::has_watchdogs(configuration).then(|| config::WATCHDOG.to_owned()));
+    if migrated::convert_situation(&mut situation, forms) {
+        notes.push(CONVERTED_NOTE.to_owned());
+    }
+    Ok((situation, notes))
 }
 
 #[cfg(test)]

@@ -17,7 +17,7 @@ const NOT_RUNNING: i32 = 7;
 /// Converts the configuration and the status. Returns `false` if the situation has none of these forms.
 pub(crate) fn convert_situation(
     situation: &mut Situation,
-    PacemakerForms { bundles, mut remote }: PacemakerForms,
+    PacemakerForms { bundles, mut remote, .. }: PacemakerForms,
 ) -> bool {
     let histories = situation.status.iter().flat_map(|node| &node.resources);
     let connections: Vec<_> = histories.filter(|it| is_connection(&it.agent)).map(|it| it.id.clone()).collect();

@@ -9,17 +9,17 @@ use scheduler::situation::{
 };
 use scheduler::word;
 
-/// Reads a rule of a location constraint. Returns `None` if its role does not exist. An invalid score counts as zero.
+/// Reads a rule of a location constraint, and its role. Returns `None` for an unknown role. An invalid score is zero.
 pub(crate) fn read_location_rule<'a>(
     xml: &mut Xml<'a>,
     element: &Element<'a>,
-) -> Result<Option<LocationRule>, ReadError> {
+) -> Result<Option<(LocationRule, Option<config::Role>)>, ReadError> {
     let rule = read_rule(xml, element)?;
     let score = match (element.get("score"), element.get("score-attribute")) {
         (None, Some(attribute)) => RuleScore::Attribute(attribute.to_string()),
         (score, _) => RuleScore::Score(score.and_then(word::parse_score).unwrap_or_default()),
     };
-    Ok(role_attribute(element, "role").ok().map(|role| LocationRule { rule, score, role }))
+    Ok(role_attribute(element, "role").ok().map(|role| (LocationRule { rule, score }, role)))
 }
 
 /// Reads a rule with its conditions.

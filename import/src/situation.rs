@@ -8,6 +8,7 @@ use crate::legacy::rename_options;
 use crate::resource::{boolean_attribute, is_resource, read_agent, read_resource};
 use crate::status::read_status;
 use crate::xml::{Element, References, Xml};
+use config::written::{BOOTSTRAP_SET, strongest_first};
 use scheduler::situation::{AttributeSet, Configuration, Node, NodeKind, Resource, ResourceKind, Situation, Tag};
 use scheduler::word;
 use std::collections::BTreeSet;
@@ -18,6 +19,10 @@ pub(crate) struct PacemakerForms {
     pub(crate) bundles: Vec<Bundle>,
     /// Names of the nodes behind connections. The situation has them as members.
     pub(crate) remote: BTreeSet<String>,
+    /// `true` with `no-quorum-policy=ignore`: the partition acts as if it had quorum.
+    pub(crate) ignores_quorum: bool,
+    /// Settings that have no equal form, one phrase each.
+    pub(crate) left_out: Vec<String>,
 }
 
 /// Reads a CIB from its XML text.
@@ -32,7 +37,6 @@ pub(crate) fn read(text: &str) -> Result<(Situation, PacemakerForms), ReadError>
     let mut situation = Situation {
         now_ms: written_for.saturating_mul(1000),
         quorate: boolean_attribute(&root, "have-quorum").unwrap_or(false),
-        never_quorate: boolean_attribute(&root, "no-quorum-panic") != Some(true),
         dc: root.owned("dc-uuid"),
         ..Situation::default()
     };
@@ -50,6 +54,7 @@ pub(crate) fn read(text: &str) -> Result<(Situation, PacemakerForms), ReadError>
     if !configured {
         return Err(xml.element_error(&root, "there is no <configuration> in it"));
     }
+    crate::fixed::remove_fixed(situation.configuration_mut(), &mut forms.left_out);
     Ok((situation, forms))
 }
 
@@ -64,7 +69,10 @@ fn read_configuration<'a>(
             let mut properties = Vec::new();
             read_sets(xml, &section, &mut properties)?;
             rename_options(&mut properties);
-            properties.sort_by_key(|set| set.id != config::written::BOOTSTRAP_SET);
+            properties.sort_by_key(|set| set.id != BOOTSTRAP_SET);
+            let values = strongest_first(&properties).filter(|set| set.rule.is_none()).flat_map(|set| &set.values);
+            let policy = values.filter(|it| it.name == "no-quorum-policy").find_map(|it| it.value.as_deref());
+            forms.ignores_quorum = policy.is_some_and(|it| it.eq_ignore_ascii_case("ignore"));
             into.properties = to_typed_sets(properties);
             Ok(())
         }
@@ -84,7 +92,7 @@ fn read_configuration<'a>(
         "nodes" => read_nodes(xml, &section, &mut into.nodes, forms),
         "resources" => read_resources(xml, &section, into, forms),
         "tags" => read_tags(xml, &section, &mut into.tags),
-        "constraints" => read_constraints(xml, &section, &mut into.constraints),
+        "constraints" => read_constraints(xml, &section, &mut into.constraints, &mut forms.left_out),
         "fencing-topology" => {
             into.fencing_levels = read_levels(xml, &section)?;
             Ok(())

@@ -60,8 +60,7 @@ fn read_node_state<'a>(
     let permanent = configuration.nodes.iter().filter(|it| it.id == node.id).flat_map(|it| &it.attributes);
     let values = node.attributes.iter().chain(permanent).flat_map(|set| &set.values);
     let value = |name: &str| values.clone().find(|it| it.name == name).and_then(|it| it.value.as_deref());
-    let shutdown = value("shutdown").filter(|since| !since.is_empty() && *since != "0");
-    node.shutdown = shutdown.map(|since| since.parse().unwrap_or(0));
+    node.shutdown = value("shutdown").is_some_and(|since| !since.is_empty() && since != "0");
     // The value is a boolean or a time.
     let is_time = |value: &str| value.starts_with(|first: char| first.is_ascii_digit());
     node.terminate = value("terminate").is_some_and(|it| word::parse_boolean(it).unwrap_or(is_time(it)));
@@ -72,23 +71,21 @@ fn read_node_state<'a>(
 
 /// Combines the four attributes in which Pacemaker records the state of a node. It reads them differently with fencing.
 fn read_presence(element: &Element<'_>, node: &NodeStatus, fencing: bool) -> Presence {
-    let (member, since) = parse_since(element.get("in_ccm"), "true");
-    let peer = parse_since(element.get("crmd"), "online").0 == Some(true);
+    let member = parse_state(element.get("in_ccm"), "true");
+    let peer = parse_state(element.get("crmd"), "online") == Some(true);
     let join = element.text("join").to_ascii_lowercase();
     let expects_down = element.get("expected").is_none_or(|it| it.eq_ignore_ascii_case("down"));
     let is_unexpected = expects_down && !node.terminate && join != "banned";
     match (member, peer, join.as_str()) {
-        (_, true, _) if fencing && node.shutdown.is_some() => Presence::Online,
+        (_, true, _) if fencing && node.shutdown => Presence::Online,
         (None, ..) => Presence::Unseen,
-        (Some(false), true, _) if is_unexpected => Presence::Joining { since: None },
+        (Some(false), true, _) if is_unexpected => Presence::Joining,
         (Some(false), ..) if is_unexpected => Presence::Offline,
         (Some(false), false, "down") if node.terminate => Presence::Offline,
         (Some(false), ..) => Presence::Lost,
         (_, true, "member") if !(fencing && is_unexpected) => Presence::Online,
-        (_, true, "member" | "pending" | "down") => Presence::Joining { since: None },
-        _ if is_unexpected || !fencing && (peer || expects_down) => {
-            Presence::Joining { since: since.filter(|_| !peer) }
-        }
+        (_, true, "member" | "pending" | "down") => Presence::Joining,
+        _ if is_unexpected || !fencing && (peer || expects_down) => Presence::Joining,
         _ => Presence::Unresponsive,
     }
 }
@@ -111,14 +108,10 @@ fn read_failures(attributes: &[AttributeSet]) -> Vec<FailureRecord> {
 }
 
 /// Reads a boolean. Newer versions write the time at which it became true, or 0 for `false`.
-fn parse_since(value: Option<&str>, yes: &str) -> (Option<bool>, Option<i64>) {
-    let Some(value) = value else { return (None, None) };
-    match value.trim().parse::<i64>() {
-        // `1` is an old form of "true", not a time.
-        Ok(1) => (Some(true), None),
-        Ok(moment) => (Some(moment > 0), (moment > 0).then_some(moment)),
-        Err(_) => (Some(value.eq_ignore_ascii_case(yes) || word::parse_boolean(value) == Some(true)), None),
-    }
+fn parse_state(value: Option<&str>, yes: &str) -> Option<bool> {
+    let value = value?;
+    let is_yes = || value.eq_ignore_ascii_case(yes) || word::parse_boolean(value) == Some(true);
+    Some(value.trim().parse::<i64>().map_or_else(|_| is_yes(), |moment| moment > 0))
 }
 
 fn read_histories<'a>(
@@ -130,7 +123,6 @@ fn read_histories<'a>(
         let mut history = ResourceHistory {
             id: element.text("id"),
             agent: Arc::new(read_agent(&element).unwrap_or_default()),
-            shutdown_lock: element.get("shutdown-lock").and_then(|moment| moment.trim().parse().ok()),
             restart: None,
             over_fencing_limit: false,
             unconfirmed: false,

@@ -132,8 +132,8 @@ fn a_history_says_the_same_in_old_and_new_words() {
     );
     let situation = read(&text).expect("well-formed");
     let node = &situation.status[0];
-    assert_eq!(node.presence, Presence::Joining { since: Some(1_676_981_697) });
-    assert_eq!(situation.status[1].presence, Presence::Joining { since: None });
+    assert_eq!(node.presence, Presence::Joining);
+    assert_eq!(situation.status[1].presence, Presence::Joining);
     let operation = &node.resources[0].operations[0];
     assert_eq!((operation.status, operation.exit_code), (OperationStatus::Pending, 193));
     assert_eq!((operation.expected_exit_code, operation.transition.clone()), (7, Some((2, "abc".to_owned()))));
@@ -218,7 +218,6 @@ fn a_usual_cib_becomes_a_file_that_a_cluster_takes() {
     let written = super::convert_cib(USUAL, "other").expect("a CIB");
     let parsed = config::parse(&written.text);
     let config = parsed.config.unwrap_or_else(|| panic!("{}\n{:?}", written.text, parsed.problems));
-    assert_eq!(config.beyond, Vec::<String>::new(), "{}", written.text);
     assert_eq!(config.cluster.name, "shop");
     let device = |name: &str| {
         let device = config.devices.values().find(|device| device.name.as_str() == name);

@@ -1,23 +1,12 @@
-//! Removes configuration that the scheduler supports but a running cluster does not, because the cluster refuses files
-//! that contain it. The removed parts are listed.
+//! Removes resources and options of a CIB that a cluster file cannot have. The removed parts are listed.
 
-use crate::attributes::retain_options;
 use crate::remote::{is_connection, take_meta};
-use config::{AgentRef, OnFail, OperationOptions, PropertyOptions, format_duration, supports_property};
-use scheduler::situation::{Configuration, Operation, Resource, ResourceKind, Value};
+use config::{AgentRef, OnFail, OperationOptions};
+use scheduler::situation::{Configuration, Operation, Resource, ResourceKind};
 use std::collections::BTreeSet;
 
 /// Removes configuration that a running cluster does not support, and lists it in `left_out`.
 pub(crate) fn remove_unsupported(configuration: &mut Configuration, left_out: &mut Vec<String>) {
-    configuration.properties.retain_mut(|set| {
-        if set.rule.is_some() {
-            left_out.push(format!("the properties {}: this version does not support rules for properties", set.id));
-            return false;
-        }
-        retain_options(&mut set.values, |value| keep_property(value, left_out));
-        set.values != PropertyOptions::default()
-    });
-    crate::merge::merge(&mut configuration.properties);
     for set in &mut configuration.operation_defaults {
         clean_options("every operation", "", &mut set.values, left_out);
     }
@@ -28,20 +17,6 @@ pub(crate) fn remove_unsupported(configuration: &mut Configuration, left_out: &m
     configuration.resources.retain_mut(|it| keep_resource(it, &mut gone, left_out));
     configuration.templates.retain_mut(|it| keep_resource(it, &mut gone, left_out));
     crate::references::remove_references(configuration, &gone);
-}
-
-fn keep_property(value: &Value, left_out: &mut Vec<String>) -> bool {
-    let text = value.value.as_deref().unwrap_or_default();
-    if supports_property(&value.name, text) {
-        return true;
-    }
-    left_out.push(match (value.name.as_str(), text) {
-        ("no-quorum-policy", "ignore") => {
-            "no-quorum-policy = \"ignore\": paceline stops resources without quorum; see `two-node`".to_owned()
-        }
-        (name, _) => format!("the property {name} = {text:?}: this version does not support it"),
-    });
-    false
 }
 
 /// Returns `false` if nothing of a resource remains. The ids of removed resources are added to `gone`.
@@ -97,12 +72,6 @@ fn clean_operation(of: &str, operation: &mut Operation, left_out: &mut Vec<Strin
 }
 
 fn clean_options(of: &str, operation: &str, options: &mut OperationOptions, left_out: &mut Vec<String>) {
-    if let Some(delay) = options.start_delay.take().filter(|delay| !delay.is_zero()) {
-        left_out.push(format!("start-delay = {:?} of {operation} of {of}", format_duration(delay)));
-    }
-    if let Some(origin) = options.interval_origin.take() {
-        left_out.push(format!("interval-origin = {origin:?} of {operation} of {of}"));
-    }
     // A resource that failed to stop may still be active, and would then run twice.
     if let Some(on_fail) = options.on_fail.filter(|it| *it == OnFail::Ignore && matches!(operation, "stop" | "demote"))
     {

@@ -23,8 +23,7 @@ fn taken(name: &str) -> (String, Config, String) {
 #[test]
 fn every_file_is_taken_as_it_is() {
     for (name, _) in CIBS {
-        let (text, config, left_out) = taken(name);
-        assert_eq!(config.beyond, Vec::<String>::new(), "{name}:\n{text}");
+        let (text, _, left_out) = taken(name);
         assert!(!left_out.contains("must be corrected"), "{name}:\n{left_out}");
         assert!(!text.contains("of = \"meta\""), "{name}: options are written as a set:\n{text}");
     }
@@ -85,7 +84,6 @@ fn what_a_cluster_file_refuses_is_taken_out_with_a_word() {
     for lost in ["the order o2: a -> b -> a", "colocation loop", "the bundle web", "the systemd unit daemon"] {
         assert!(left_out.contains(lost), "{lost} in\n{left_out}");
     }
-    assert_eq!(config.beyond, Vec::<String>::new(), "{}", written.text);
     // The fence device is removed from its group.
     assert_eq!((config.devices.len(), config.written.resource("g").unwrap().parts().len()), (1, 1), "{}", written.text);
 }
@@ -150,4 +148,131 @@ fn sbd_keeps_its_disks() {
         assert_eq!((device.agent.as_str(), device.disks()), (config::SBD, Ok(disks.to_vec())), "{text}");
         assert_eq!((device.plugs.len(), device.random_delay.as_secs(), config.quorum.two_node), (2, 30, true));
     }
+}
+
+/// Imports the resources `a` to `d` on the nodes `n1` and `n2`. `inside` is the content of `a`.
+fn import_parts(properties: &[(&str, &str)], inside: &str, constraints: &str) -> (String, Vec<String>) {
+    let pairs: String =
+        properties.iter().map(|(name, value)| format!("<nvpair name='{name}' value='{value}'/>")).collect();
+    let others = ["b", "c", "d"].map(|id| format!("<primitive id='{id}' class='ocf' provider='x' type='D'/>")).concat();
+    let cib = format!(
+        "<cib><configuration><crm_config><cluster_property_set id='p'>{pairs}</cluster_property_set></crm_config>\
+         <nodes><node id='1' uname='n1'/><node id='2' uname='n2'/></nodes><resources>\
+         <primitive id='a' class='ocf' provider='x' type='D'>{inside}</primitive>{others}</resources>\
+         <constraints>{constraints}</constraints></configuration></cib>"
+    );
+    let mut written = import::convert_cib(&cib, "t").expect("a CIB");
+    assert!(config::parse(&written.text).config.is_some(), "{}", written.text);
+    written.left_out.retain(|it| !it.contains("addresses of nodes") && !it.contains("two_node"));
+    (written.text, written.left_out)
+}
+
+#[test]
+fn a_setting_that_paceline_does_not_have_is_reported_unless_it_has_no_effect() {
+    let check = |name: &str, import: &dyn Fn(&str) -> (String, Vec<String>), same: &str, other: &str| {
+        let ((text, silent), (other_text, reported)) = (import(same), import(other));
+        assert_eq!((silent, reported.len()), (Vec::new(), 1), "{name}: {reported:?}");
+        assert!(reported[0].contains(import::current_option(name)), "{reported:?}");
+        assert!(name == "no-quorum-policy" || !text.contains(name) && text == other_text, "{other_text}");
+    };
+    for (name, same, other) in [
+        ("concurrent-fencing", "yes", "false"),
+        ("stop-orphan-resources", "true", "false"),
+        ("stop-orphan-actions", "true", "false"),
+        ("enable-startup-probes", "true", "false"),
+        ("shutdown-lock", "false", "true"),
+        ("shutdown-lock-limit", "0", "10min"),
+        ("node-pending-timeout", "0s", "2h"),
+        ("migration-limit", "-1", "2"),
+        ("no-quorum-policy", "stop", "ignore"),
+        ("no-quorum-policy", "stop", "suicide"),
+    ] {
+        check(name, &|value| import_parts(&[(name, value)], "", ""), same, other);
+    }
+    for (name, same, other) in
+        [("record-pending", "true", "false"), ("start-delay", "0s", "5s"), ("interval-origin", "", "02:00")]
+    {
+        let operation = |value: &str| {
+            format!("<operations><op id='m' name='monitor' interval='9s' {name}='{value}'/></operations>")
+        };
+        check(name, &|value| import_parts(&[], &operation(value), ""), same, other);
+    }
+    let meta = |value: &str| {
+        format!("<meta_attributes id='m'><nvpair name='restart-type' value='{value}'/></meta_attributes>")
+    };
+    check("restart-type", &|value| import_parts(&[], &meta(value), ""), "ignore", "restart");
+}
+
+#[test]
+fn a_meta_attribute_is_written_under_its_own_option_or_reported() {
+    let pairs =
+        [("migration-threshold", "INFINITY"), ("failure-timeout", "0"), ("tolerated-failures", "999"), ("own", "x")];
+    let pairs = pairs.map(|(name, value)| format!("<nvpair name='{name}' value='{value}'/>")).concat();
+    let (text, left_out) = import_parts(&[], &format!("<meta_attributes id='m'>{pairs}</meta_attributes>"), "");
+    assert!(
+        text.contains("migration-threshold = 1000000\nfailure-timeout = \"0s\"\nmeta = { own = \"x\" }\n"),
+        "{text}"
+    );
+    assert_eq!(left_out, ["tolerated-failures = \"999\" of a: this version does not support it"]);
+}
+
+#[test]
+fn a_lifetime_becomes_a_rule_or_is_reported() {
+    let lifetime = "<lifetime><rule id='r'><date_expression id='d' operation='lt' end='2030-01-01'/></rule></lifetime>";
+    let ban = |more: &str| {
+        format!("<rsc_location id='x' rsc='a' node='n1' score='-INFINITY' {more}>{lifetime}</rsc_location>")
+    };
+    let (text, left_out) = import_parts(&[], "", &ban(""));
+    assert!(text.contains("rule = \"(#uname eq n1) and (date lt 2030-01-01)\"\nscore = \"never\""), "{text}");
+    assert_eq!(left_out, [""; 0]);
+    for constraint in [
+        ban("resource-discovery='exclusive'"),
+        format!("<rsc_order id='x' first='a' then='b'>{lifetime}</rsc_order>"),
+        format!("<rsc_colocation id='x' rsc='a' with-rsc='b' score='5'>{lifetime}</rsc_colocation>"),
+        format!("<rsc_ticket id='x' rsc='a' ticket='t'>{lifetime}</rsc_ticket>"),
+    ] {
+        let (text, left_out) = import_parts(&[], "", &constraint);
+        assert!(text.contains("\n[[") && !text.contains("2030"), "{text}");
+        assert_eq!(left_out, ["the lifetime of the constraint x, which now always applies"]);
+    }
+}
+
+#[test]
+fn each_rule_of_a_location_becomes_a_constraint() {
+    let rule =
+        |more: &str| format!("<rule id='r' {more}><expression id='e' attribute='rack' operation='defined'/></rule>");
+    let rules = rule("score='5'") + &rule("score='7' role='Promoted'");
+    let (text, left_out) = import_parts(&[], "", &format!("<rsc_location id='x' rsc='a'>{rules}</rsc_location>"));
+    let expected = "resource = \"a\"\nrule = \"defined rack\"\nscore = 5\n\n[[location]]\n\
+                    resource = \"a\"\nrole = \"promoted\"\nrule = \"defined rack\"\nscore = 7\n";
+    assert!(text.contains(expected) && left_out.is_empty(), "{text}{left_out:?}");
+}
+
+#[test]
+fn the_members_of_a_listed_set_are_reversed() {
+    let set = |more: &str, ids: [&str; 2]| {
+        format!(
+            "<resource_set id='s' {more}>{}</resource_set>",
+            ids.map(|id| format!("<resource_ref id='{id}'/>")).concat()
+        )
+    };
+    let listed = set("ordering='listed'", ["a", "b"]);
+    let reversed = "{ members = [\"b\", \"a\"] }";
+    let outer = "{ members = [\"a\", \"b\"], score = 0 }";
+    for (sets, expected) in [(listed.clone(), &[reversed][..]), (listed + &set("", ["c", "d"]), &[reversed, outer])] {
+        let (text, left_out) =
+            import_parts(&[], "", &format!("<rsc_colocation id='x' score='INFINITY'>{sets}</rsc_colocation>"));
+        assert!(expected.iter().all(|it| text.contains(it)) && left_out.is_empty(), "{text}{left_out:?}");
+        assert_eq!(text.matches("[[colocation]]").count(), expected.len(), "{text}");
+    }
+}
+
+#[test]
+fn a_simulation_names_the_settings_that_it_leaves_out() {
+    let cib = "<cib have-quorum='0'><configuration><crm_config><cluster_property_set id='p'>\
+               <nvpair name='no-quorum-policy' value='ignore'/><nvpair name='have-watchdog' value='true'/></cluster_property_set>\
+               <cluster_property_set id='night'><rule id='r'/></cluster_property_set></crm_config></configuration></cib>";
+    let (situation, notes) = import::read_converted(cib).expect("a CIB");
+    assert!(situation.quorate && situation.configuration.fence_devices == [config::WATCHDOG]);
+    assert!(matches!(&notes[..], [rule, policy] if rule.contains("night") && policy.contains("two-node")), "{notes:?}");
 }

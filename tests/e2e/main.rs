@@ -242,7 +242,7 @@ fn untimed_tests() -> Vec<Test> {
         ("questions: explain, check and simulate", Needs::Time, explain::of_the_running_cluster),
         ("questions: obstacles of commands", Needs::Time, explain::obstacles),
         ("questions: tickets", Needs::Time, explain::tickets),
-        ("questions: a file with unsupported settings", Needs::Time, explain::beyond),
+        ("questions: a file with unsupported settings", Needs::Time, explain::unsupported),
         ("arbiter: a partition", Needs::Nothing, arbiter::partition),
         ("arbiter: down, and restarted during a partition", Needs::Time, arbiter::away),
         ("arbiter: two clusters, each loses a different node", Needs::Time, arbiter::two_clusters),

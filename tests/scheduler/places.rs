@@ -53,8 +53,8 @@ const OWN: [&[&str]; 10] = [
 
 /// Meta attributes, which all tables can have.
 const SHARED: [&[&str]; 10] = [
-    &["target-role = \"stopped\"", "meta = { target-role = \"Stopped\" }"],
-    &["managed = false", "meta = { is-managed = \"false\" }"],
+    &["target-role = \"stopped\""],
+    &["managed = false"],
     &["maintenance = true"],
     &["priority = 5"],
     &["stickiness = 50"],
@@ -68,7 +68,7 @@ const SHARED: [&[&str]; 10] = [
 pub(crate) fn trials() -> Vec<Trial> {
     let clones = [
         ("a_single_resource", None),
-        ("a_clone", Some("clone-max = 2")),
+        ("a_clone", Some("replicas = 2")),
         ("a_promotable_clone", Some("promotable = true")),
     ];
     let trial = |(name, clone): (&str, _)| Trial::test(format!("places/{name}"), move || check_all(clone));

@@ -105,7 +105,7 @@ fn apply_event(situation: &mut Situation, line: &str) -> Result<(), Failed> {
             Ok(())
         }
         "shutdown" => {
-            situation.status.iter_mut().find(|status| status.name == value).ok_or("no such node")?.shutdown = Some(0);
+            situation.status.iter_mut().find(|status| status.name == value).ok_or("no such node")?.shutdown = true;
             Ok(())
         }
         "attribute" => {

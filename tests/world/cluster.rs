@@ -212,7 +212,7 @@ impl ClusterFile {
             let address = format!("10.0.{net}.{}", number + 1);
             append(&mut text, format_args!("[nodes.{name}]\naddresses = [\"{address}\"]\nvotes = {votes}\n"));
             if self.vote_only == Some(number) {
-                text.push_str("role = \"arbiter\"\n");
+                text.push_str("role = \"vote-only\"\n");
             }
         }
         let plugs: Vec<String> = self.members().map(|number| format!("\"{}\"", MACHINES[number])).collect();

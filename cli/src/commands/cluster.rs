@@ -22,7 +22,7 @@ use crate::cluster_file::ClusterFile;
 use api::FoundingMark;
 use certificates::Role;
 use client::Failure;
-use config::{Config, Severity};
+use config::Severity;
 use machine::{HostOptions, START_TIMEOUT};
 use membership_io::Authority;
 use std::fs;
@@ -135,7 +135,7 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
     let file = if machine.replace_pacemaker {
         let file = ClusterFile::read(given)?;
         let config = file.check(context.output)?;
-        check_support(config)?;
+        client::expect_no_secrets(config)?;
         pacemaker::expect_replaceable(Some(config))?;
         pacemaker::adapt_file(&file.text, &node)?
     } else {
@@ -175,18 +175,10 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
     Ok(())
 }
 
-/// Refuses a cluster file with settings that this version, or a new cluster, does not support.
-fn check_support(config: &Config) -> Result<(), Failure> {
-    client::expect_no_secrets(config)?;
-    let Some(first) = config.beyond.first() else { return Ok(()) };
-    let message = format!("no cluster was created: unsupported in this version: {first}");
-    Err(Failure::refused(message).hint("remove everything that the warnings above name from the file"))
-}
-
 fn make_bundle(file: &Path, out: PathBuf, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
     let file = ClusterFile::read(file)?;
     let config = file.check(context.output)?;
-    check_support(config)?;
+    client::expect_no_secrets(config)?;
     expect_empty_dir(&out)?;
     if how.dry_run {
         return context.end_dry_run(&format!("create the keys and files of all nodes in {}", out.display()));

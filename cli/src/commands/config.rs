@@ -146,8 +146,5 @@ fn import_cib(cib: &Path, name: &str, out: Option<&Path>, context: &Context<'_>)
     for (_, reason) in ::import::find_stack_clients(&config.written) {
         context.output.note(&reason);
     }
-    for what in &config.beyond {
-        context.output.note(&format!("this version cannot apply the file, because it does not support {what}"));
-    }
     Ok(())
 }

@@ -198,15 +198,6 @@ impl EditRequest<'_> {
                 Failure::refused(format!("nothing was changed: {shown} would become invalid")).hint(hint)
             })?;
         }
-        // The line of an old setting may have changed.
-        let is_same = |one: &str, other: &str| one.split(" (line ").next() == other.split(" (line ").next();
-        let is_new = |what: &&String| {
-            old.parsed.config.as_ref().is_some_and(|old| !old.beyond.iter().any(|it| is_same(it, what)))
-        };
-        if let Some(what) = file.parsed.config.iter().flat_map(|config| &config.beyond).find(is_new) {
-            return Err(Failure::refused(format!("nothing was changed: unsupported in this version: {what}"))
-                .hint("leave it out; docs/pacemaker/differences.md lists the differences"));
-        }
         Ok(file)
     }
 

@@ -17,7 +17,8 @@ const EQUIVALENTS: [(&str, &str); 7] = [
 ];
 
 /// Options of operations that have no effect here.
-const IGNORED_IN_OPERATIONS: [&str; 5] = ["id", "description", "depth", "start-delay", "interval-origin"];
+const IGNORED_IN_OPERATIONS: [&str; 6] =
+    ["id", "description", "depth", "start-delay", "interval-origin", "record-pending"];
 
 /// Meaning of the pairs `NAME=VALUE` at a position of the command line.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -105,7 +106,7 @@ fn translate_pair(part: Part, name: &str, value: &str, output: &Output) -> Resul
     let is_zero = parse_interval(value).is_some_and(|it| it.is_zero());
     let is_unlimited = is_zero || value.trim_start_matches('+').eq_ignore_ascii_case("infinity");
     if part == Part::Operation && IGNORED_IN_OPERATIONS.contains(&name)
-        || part == Part::Options && import::TUNING_OPTIONS.contains(&name)
+        || part == Part::Options && (import::TUNING_OPTIONS.contains(&name) || import::is_fixed_behavior(name, value))
     {
         output.note(&format!("ignored {given}: it has no effect in this version"));
         return Ok(None);

@@ -227,14 +227,8 @@ pub(super) fn now_ms() -> i64 {
 
 /// Reads a CIB from Pacemaker.
 fn read_cib(path: &Path, context: &Context<'_>) -> Result<Situation, Failure> {
-    let (situation, is_converted) =
-        import::read_converted(&read_text(path)?).map_err(|error| cib_failure(path, error))?;
-    if is_converted {
-        context.output.note(
-            "bundles, remote nodes and guests are converted: `paceline config import` lists the differences; in this \
-             simulation, a guest does not start or stop with its resource",
-        );
-    }
+    let (situation, notes) = import::read_converted(&read_text(path)?).map_err(|error| cib_failure(path, error))?;
+    notes.iter().for_each(|note| context.output.note(note));
     Ok(situation)
 }
 

@@ -5,7 +5,6 @@ use crate::cluster_file::ClusterFile;
 use crate::installed::AgentCheck;
 use api::format_count;
 use client::Failure;
-use config::Config;
 use config::written::ResourceKind;
 use screens::render::problems::count_problems;
 use std::path::PathBuf;
@@ -25,12 +24,11 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     if args.json {
         context.output.json(&file.parsed.problems);
         return match &file.parsed.config {
-            Some(config) => check_supported(config, &file.shown),
+            Some(_) => Ok(()),
             None => Err(Failure::refused(format!("{} is not a valid cluster file", file.shown))),
         };
     }
     let config = file.check(context.output)?;
-    check_supported(config, &file.shown)?;
     let groups = config.written.resources.iter().flat_map(|it| it.with_contents());
     let groups = groups.filter(|it| matches!(it.kind, ResourceKind::Group(_)));
     let words = [
@@ -45,11 +43,4 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     };
     context.output.line(&format!("{} is valid{problems}: {}", file.shown, words.join(", ")));
     Ok(())
-}
-
-/// Refuses a file with features that this version cannot run, as `apply` does. `simulate` accepts such a file.
-fn check_supported(config: &Config, shown: &str) -> Result<(), Failure> {
-    let Some(first) = config.beyond.first() else { return Ok(()) };
-    let message = format!("{shown} cannot be applied: unsupported in this version: {first}");
-    Err(Failure::refused(message).hint("`paceline simulate` and `paceline check` accept this file"))
 }

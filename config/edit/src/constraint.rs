@@ -30,7 +30,7 @@ pub(crate) fn resource_options(list: &str) -> &'static [&'static str] {
 /// Returns the options that identify a constraint. Two constraints with the same values in them are equal or conflict.
 fn identifying_options(list: &str) -> &'static [&'static str] {
     match list {
-        "location" => &["resource", "pattern", "node", "rule", "rules", "role", "sets"],
+        "location" => &["resource", "pattern", "node", "rule", "role", "sets"],
         "colocation" => &["dependent", "primary", "dependent-role", "primary-role", "node-attribute", "sets"],
         "order" => &["first", "then", "first-action", "then-action", "sets"],
         _ => &["ticket", "resource", "role", "sets"],

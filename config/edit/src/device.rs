@@ -176,11 +176,9 @@ fn set_delay(table: &mut dyn TableLike, pair: &Pair<'_>) -> Result {
         delays.insert(node, parse_value(&OptionTable::Device.parse_option(pair.0, delay.unwrap_or_default())?.value));
     }
     if delays.is_empty() {
-        table.remove("node-delay");
         return set_meta(table, OptionTable::Device, &[*pair]);
     }
-    table.remove("delay");
-    set_value(table, "node-delay", delays.into());
+    set_value(table, "delay", delays.into());
     Ok(())
 }
 

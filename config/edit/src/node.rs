@@ -91,7 +91,7 @@ fn remove_key(table: &mut dyn TableLike, key: &str, name: &str) {
 }
 
 /// Options whose tables are keyed by node name.
-const KEYED_BY_NODE: [&str; 3] = ["nodes", "node-delay", "prefer"];
+const KEYED_BY_NODE: [&str; 3] = ["nodes", "delay", "prefer"];
 
 /// Options whose value is the name of a node or a list of names.
 const NODE_OPTIONS: [&str; 5] = ["node", "nodes", "avoid", "auto-tie-breaker", "tie-breaker"];
@@ -113,7 +113,7 @@ fn rename_in_table(table: &mut dyn TableLike, old: &str, new: &str, in_rules: &m
             rename_text(table, key, old, new);
         }
         let Some(item) = table.get_mut(key) else { continue };
-        if matches!(key.as_str(), "rule" | "lifetime") {
+        if key == "rule" {
             *in_rules += usize::from(item.as_str().is_some_and(|rule| contains_name(rule, old)));
         }
         if let Some(inner) = item.as_table_like_mut() {

@@ -104,9 +104,8 @@ impl Editor {
         words.expect_end()?;
         words.expect_any(&pairs, "no option given")?;
         // Of the options of operations, only the timeout has a key in the defaults.
-        let (others, pairs): (Vec<_>, Vec<_>) = pairs.into_iter().partition(|(name, _)| {
-            of == OptionTable::OperationDefaults && matches!(*name, "on-fail" | "record-pending")
-        });
+        let (others, pairs): (Vec<_>, Vec<_>) =
+            pairs.into_iter().partition(|(name, _)| of == OptionTable::OperationDefaults && *name == "on-fail");
         // Checked first, so that an unknown name does not create an empty table.
         for (name, _) in &pairs {
             of.option_name(name)?;

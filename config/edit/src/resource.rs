@@ -18,7 +18,7 @@ const REPLICA_OPTIONS: [&str; 8] = [
     "promoted-max",
     "max-unavailable",
     "min-healthy-time",
-    "on-failure",
+    "on-roll-out-failure",
     "address",
     "spread",
 ];

@@ -28,9 +28,7 @@ impl ConstraintOptions<'_> {
 pub(crate) fn describe_constraint(list: &str, row: &dyn TableLike) -> String {
     let options = ConstraintOptions(row);
     let (text, used): (String, &[&str]) = match list {
-        "location" => {
-            (describe_location(&options), &["resource", "pattern", "node", "rule", "rules", "score", "role", "sets"])
-        }
+        "location" => (describe_location(&options), &["resource", "pattern", "node", "rule", "score", "role", "sets"]),
         "colocation" => (
             describe_colocation(&options),
             &["dependent", "primary", "score", "dependent-role", "primary-role", "sets"],
@@ -49,7 +47,7 @@ fn describe_location(options: &ConstraintOptions<'_>) -> String {
     let place = match (options.get("node"), options.get("rule")) {
         (Some(node), _) => node,
         (None, Some(rule)) => format!("nodes where {rule}"),
-        (None, None) => "nodes selected by several rules".to_owned(),
+        (None, None) => "no node".to_owned(),
     };
     match options.get("score").as_deref() {
         Some("never") => format!("{what} never runs on {place}"),

@@ -256,7 +256,7 @@ fn groups_are_made_filled_and_dissolved() {
 #[test]
 fn a_clone_is_made_and_taken_back() {
     let line = "db clone-max=2 interleave=true";
-    let expected = ["+ [clones.db-clone]", "+ resource = \"db\"", "+ clone-max = 2", "+ interleave = true"];
+    let expected = ["+ [clones.db-clone]", "+ resource = \"db\"", "+ replicas = 2", "+ interleave = true"];
     assert_changes(FileChange::Clone(words(line)), &expected);
     let cloned = apply_to(FILE, FileChange::MakePromotable(words("db dbs promoted-max=1")));
     assert!(cloned.contains("[clones.dbs]\nresource = \"db\"\npromotable = true\npromoted-max = 1\n"), "{cloned}");
@@ -453,7 +453,7 @@ fn a_node_has_its_new_name_wherever_the_file_names_it() {
     let file = "[cluster]\nname = \"shop\"\n\n[quorum]\nauto-tie-breaker = \"beta\"\n\n# the old one\n[nodes.beta] # in \
                 rack 2\naddresses = [\"10.0.0.2\"]\n\n[nodes.beta.attributes]\nrack = \"beta\"\n\n[nodes.alpha]\naddresses = \
                 [\"10.0.0.1\"]\n\n[fencing.strip]\nagent = \"fence_apc\"\nnodes = { alpha = \"1\", beta = \"2\" }\n\
-                node-delay = { beta = \"5s\" }\n\n[fencing.board]\nagent = \"ipmi\"\nnodes = [\"beta\"]\n\n[resources.beta]\n\
+                delay = { beta = \"5s\" }\n\n[fencing.board]\nagent = \"ipmi\"\nnodes = [\"beta\"]\n\n[resources.beta]\n\
                 agent = \"ocf:a:b\"\nparams = { node = \"beta\", node_list = \"alpha beta\" }\nprefer = { beta = 5 }\navoid = \"beta\"\n\n[[location]]\nresource = \"beta\"\n\
                 node = \"beta\"\nscore = 3\n\n[[location]]\nresource = \"beta\"\nrule = \"#uname eq beta\"\nscore = 3\n";
     let mut editor = Editor::parse(file).unwrap();

@@ -27,12 +27,8 @@ fn with_role(name: &str, role: Option<Role>) -> String {
     role.map_or_else(|| name.to_owned(), |role| format!("{} {name}", role.as_str()))
 }
 
-fn set_lifetime(rule: Option<&Rule>, fields: &mut Fields) {
-    fields.set_some("lifetime", rule.map(rule_text));
-}
-
 fn add_location(of: &Location, facts: &mut Facts) {
-    let Location { id: _, subject, role, discovery, preference, lifetime: while_it_holds } = of;
+    let Location { id: _, subject, role, discovery, preference } = of;
     let name = match subject {
         LocationSubject::Resource(name) => name.clone(),
         LocationSubject::Pattern { expression, negated: false } => format!("resources matching {expression}"),
@@ -44,20 +40,16 @@ fn add_location(of: &Location, facts: &mut Facts) {
         let mut fields = Fields::default();
         fields.set("score", score);
         fields.set_some("discovery", Some(discovery.as_str()).filter(|_| *discovery != Discovery::Always));
-        set_lifetime(while_it_holds.as_ref(), &mut fields);
         facts.add_subject(SubjectKind::Location, format!("location of {name} {place}"), fields);
     };
     match preference {
         LocationPreference::Node(on) => put(format!("on {}", on.node), on.score.to_string()),
-        LocationPreference::Rules(rules) => {
-            for LocationRule { rule, score, role } in rules {
-                let role = role.map(|role| format!("as {} ", role.as_str())).unwrap_or_default();
-                let score = match score {
-                    RuleScore::Attribute(name) => format!("value of the attribute {name}"),
-                    RuleScore::Score(score) => score.to_string(),
-                };
-                put(format!("{role}where {}", rule_text(rule)), score);
-            }
+        LocationPreference::Rule(LocationRule { rule, score }) => {
+            let score = match score {
+                RuleScore::Attribute(name) => format!("value of the attribute {name}"),
+                RuleScore::Score(score) => score.to_string(),
+            };
+            put(format!("where {}", rule_text(rule)), score);
         }
     }
 }
@@ -73,7 +65,6 @@ fn add_colocation(of: &Colocation, facts: &mut Facts) {
         node_attribute,
         influence,
         sets: members,
-        lifetime: while_it_holds,
     } = of;
     let (dependent, primary) = (with_role(dependent, *dependent_role), with_role(primary, *primary_role));
     let subject = if members.is_empty() { format!("{dependent} with {primary}") } else { format_sets(members) };
@@ -81,7 +72,6 @@ fn add_colocation(of: &Colocation, facts: &mut Facts) {
     fields.set("score", score);
     fields.set_some("node-attribute", node_attribute.as_ref());
     fields.set_some("influence", influence.as_ref());
-    set_lifetime(while_it_holds.as_ref(), &mut fields);
     facts.add_subject(SubjectKind::Colocation, format!("colocation of {subject}"), fields);
 }
 
@@ -96,7 +86,6 @@ fn add_order(of: &OrderConstraint, facts: &mut Facts) {
         then,
         then_action,
         sets: members,
-        lifetime: while_it_holds,
     } = of;
     let pair = || format!("{} {first} before {} {then}", first_action.as_str(), then_action.as_str());
     let subject = if members.is_empty() { pair() } else { format_sets(members) };
@@ -104,17 +93,15 @@ fn add_order(of: &OrderConstraint, facts: &mut Facts) {
     fields.set("kind", kind.as_str());
     fields.set("symmetrical", symmetrical);
     fields.set("require-all", require_all);
-    set_lifetime(while_it_holds.as_ref(), &mut fields);
     facts.add_subject(SubjectKind::Order, format!("order of {subject}"), fields);
 }
 
 fn add_ticket(of: &TicketConstraint, facts: &mut Facts) {
-    let TicketConstraint { id: _, ticket, loss_policy, resource, role, sets: members, lifetime: while_it_holds } = of;
+    let TicketConstraint { id: _, ticket, loss_policy, resource, role, sets: members } = of;
     let subject = if members.is_empty() { resource.clone() } else { format_sets(members) };
     let mut fields = Fields::default();
     fields.set("loss-policy", loss_policy.map_or("default", LossPolicy::as_str));
     fields.set("role", role.map_or("any", Role::as_str));
-    set_lifetime(while_it_holds.as_ref(), &mut fields);
     facts.add_subject(SubjectKind::Ticket, format!("ticket {ticket} of {subject}"), fields);
 }
 

@@ -96,7 +96,7 @@ pub(super) fn device(of: &Device) -> Fields {
     fields.set_table("nodes", plugs);
     fields.set("timeout", format_duration(*timeout));
     fields.set("delay", format_duration(*delay));
-    fields.set_table("node-delay", node_delays.iter().map(|(node, delay)| (node, format_duration(*delay))));
+    fields.set_table("delay", node_delays.iter().map(|(node, delay)| (node, format_duration(*delay))));
     fields.set("random-delay", format_duration(*random_delay));
     fields.set("call-limit", call_limit);
     fields.set("enabled", enabled);

@@ -132,14 +132,12 @@ fn values(section: &Section, option: &Opt) -> Option<[String; 2]> {
         (_, "agent") if section.header == FENCING.header => return text("fence_x", "fence_y"),
         (_, "agent") => return text("ocf:heartbeat:Dummy", "ocf:heartbeat:Stateful"),
         (_, "rule") => return text("#uname eq alpha", "#uname eq beta"),
-        (_, "lifetime") => return text("date lt 2040-01-01", "date lt 2041-01-01"),
         (_, "fingerprint") => {
             return text(&format!("sha256:{}", "ab".repeat(32)), &format!("sha256:{}", "cd".repeat(32)));
         }
         (_, "tie-breaker" | "auto-tie-breaker") => return text("alpha", "beta"),
         (_, "template") => return text("one", "two"),
         ("operations = [{ ... }]", "name") => return text("start", "stop"),
-        ("[fencing.NAME]", "node-delay") => return two("{ alpha = \"1s\" }", "{ alpha = \"2s\" }"),
         ("[fencing.NAME]", "plug-parameter") => return text("port", "uuid"),
         ("[[fencing-level]]", "node") => return text("alpha", "beta"),
         ("[access]", _) => return two("[\"alice\"]", "[\"%ops\"]"),
@@ -160,6 +158,7 @@ fn values(section: &Section, option: &Opt) -> Option<[String; 2]> {
             let most = max.as_secs().min(70);
             [format!("\"{most}s\""), format!("\"{}s\"", most - 1)]
         }
+        ValueKind::PerNode(_) => ["{ alpha = \"1s\" }".to_owned(), "\"2s\"".to_owned()],
         ValueKind::Score => ["7".to_owned(), "9".to_owned()],
         ValueKind::Choice(words) => [format!("\"{}\"", words[0]), format!("\"{}\"", words[words.len() - 1])],
         ValueKind::Text => ["\"1\"".to_owned(), "\"2\"".to_owned()],
@@ -221,11 +220,6 @@ fn places(section: &Section) -> &'static [&'static str] {
             "[[location]]\nresource = \"extra\"\nscore = 5\n@",
             "[[location]]\nresource = \"extra\"\nnode = \"alpha\"\n@",
             "[[location]]\nresource = \"extra\"\nrule = \"#uname eq alpha\"\n@",
-        ],
-        "rules = [{ ... }]" => &[
-            "[[location]]\nresource = \"extra\"\nrules = [{ rule = \"#uname eq alpha\", score = 5, @ }]\n",
-            "[[location]]\nresource = \"extra\"\nrules = [{ rule = \"#uname eq alpha\", @ }]\n",
-            "[[location]]\nresource = \"extra\"\nrules = [{ score = 5, @ }]\n",
         ],
         "[[colocation]]" => &[
             "[[colocation]]\ndependent = \"db\"\nprimary = \"data\"\n@",

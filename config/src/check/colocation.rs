@@ -152,12 +152,6 @@ impl<'c> Check<'c, '_, '_> {
         let lines: Vec<String> =
             used.iter().take(10).map(|at| self.report.line(spots[*at].start).to_string()).collect();
         let message = format!("colocation loop: {path}");
-        let rules = &self.config.written.constraints.colocations;
-        let lifetimes: Vec<_> = used.iter().filter_map(|at| rules[*at].lifetime.as_ref()).collect();
-        if lifetimes.windows(2).any(|pair| pair[0] != pair[1]) {
-            let hint = format!("make sure that the lifetimes in lines {} never overlap", lines.join(", "));
-            return self.report.warning(span, format!("{message}, while all lifetimes are active"), Some(hint));
-        }
         let hint = match lines.as_slice() {
             [line] => format!("name each resource only once in the colocation in line {line}"),
             _ => format!("a colocation applies in both directions; remove one of those in lines {}", lines.join(", ")),
@@ -262,7 +256,7 @@ fn indirectly_allowed(written: &Configuration) -> BTreeSet<&str> {
     let mut all = false;
     for location in &written.constraints.locations {
         match (&location.subject, &location.preference) {
-            (LocationSubject::Resource(name), LocationPreference::Rules(_)) => _ = named.insert(name),
+            (LocationSubject::Resource(name), LocationPreference::Rule(_)) => _ = named.insert(name),
             (LocationSubject::Resource(name), LocationPreference::Node(_)) if plain.contains(name.as_str()) => {}
             (LocationSubject::Resource(name), LocationPreference::Node(_)) => _ = named.insert(name),
             (LocationSubject::Sets(sets), _) => {

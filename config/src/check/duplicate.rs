@@ -120,7 +120,7 @@ impl Check<'_, '_, '_> {
     fn check_duplicate_colocations(&mut self) {
         let mut seen = BTreeMap::new();
         for (it, span) in self.config.written.constraints.colocations.iter().zip(&self.spots.colocations) {
-            if !it.sets.is_empty() || it.node_attribute.is_some() || it.lifetime.is_some() {
+            if !it.sets.is_empty() || it.node_attribute.is_some() {
                 continue;
             }
             let pair = (&it.dependent, it.dependent_role, &it.primary, it.primary_role, it.score);
@@ -137,7 +137,7 @@ impl Check<'_, '_, '_> {
         let orders = &self.config.written.constraints.orders;
         let mut seen: BTreeMap<_, usize> = BTreeMap::new();
         for (at, it) in orders.iter().enumerate() {
-            if !it.sets.is_empty() || !it.require_all || it.lifetime.is_some() || it.kind == OrderKind::Serialize {
+            if !it.sets.is_empty() || !it.require_all || it.kind == OrderKind::Serialize {
                 continue;
             }
             let line = |of: usize| self.report.line(self.spots.orders[of].start);

@@ -46,9 +46,6 @@ impl Check<'_, '_, '_> {
             (format!("`{resource}` runs the guest `{guest}`, so it cannot run inside it"), "remove this preference")
         } else if config.levels.contains_key(guest) {
             (format!("the guest `{guest}` is fenced by a stop of `{resource}`"), "remove it from all fence devices")
-        } else if !config.properties.concurrent_fencing {
-            let message = format!("the guest `{guest}` may have to be fenced together with the node that runs it");
-            (message, "remove `concurrent-fencing = false`")
         } else {
             return None;
         })

@@ -2,28 +2,21 @@
 
 use super::Check;
 use crate::order_loop::OrderLoop;
-use crate::written::Rule;
 
 impl Check<'_, '_, '_> {
     /// Reports ordering loops, with the lines of their constraints.
     pub(super) fn check_order_loops(&mut self) {
-        for found in self.config.written.order_loops(|_, _| true) {
+        for found in self.config.written.order_loops(|_| true) {
             self.report_order_loop(&found);
         }
     }
 
     fn report_order_loop(&mut self, found: &OrderLoop) {
         let Some(first) = found.orders.first() else { return };
-        let orders = &self.config.written.constraints.orders;
         let span = self.spots.orders[*first].clone();
         let lines = found.orders.iter().take(10);
         let lines: Vec<String> = lines.map(|at| self.report.line(self.spots.orders[*at].start).to_string()).collect();
         let message = format!("ordering loop: {}", found.path());
-        let lifetimes: Vec<&Rule> = found.orders.iter().filter_map(|at| orders[*at].lifetime.as_ref()).collect();
-        if lifetimes.windows(2).any(|pair| pair[0] != pair[1]) {
-            let hint = format!("make sure that the lifetimes in lines {} never overlap", lines.join(", "));
-            return self.report.warning(span, format!("{message}, while all lifetimes are active"), Some(hint));
-        }
         let hint = match lines.as_slice() {
             [line] if found.with_group => {
                 format!("remove the order in line {line}; the members of a group start in the order listed")

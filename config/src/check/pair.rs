@@ -28,20 +28,19 @@ pub(super) struct Pair<'c> {
 }
 
 impl Pair<'_> {
-    /// Returns `true` if the colocation has no rule and no role, and requires the same node, not only an equal
+    /// Returns `true` if the colocation has no role, and requires the same node, not only an equal
     /// attribute.
     pub(super) fn is_plain(&self, rules: &[Colocation]) -> bool {
         let any = |role: Option<Role>| role.is_none_or(|role| role == Role::Started);
         let rule = &rules[self.rule];
         let same_node = rule.node_attribute.as_deref().is_none_or(|attribute| attribute == "#uname");
-        any(self.dependent_role) && any(self.primary_role) && same_node && rule.lifetime.is_none()
+        any(self.dependent_role) && any(self.primary_role) && same_node
     }
 }
 
 impl Pair<'_> {
     /// Returns `true` if `never` separates the resources and roles that this mandatory pair keeps together.
     pub(super) fn contradicts(&self, never: &Pair<'_>, rules: &[Colocation]) -> bool {
-        let about = |rule: &Colocation| (rule.lifetime.clone(), rule.node_attribute.clone());
         let covers =
             |apart: Option<Role>, with: Option<Role>| apart.is_none_or(|it| it == Role::Started) || apart == with;
         let (one, other) = ((never.dependent, never.dependent_role), (never.primary, never.primary_role));
@@ -51,7 +50,7 @@ impl Pair<'_> {
                 && covers(one.1, self.dependent_role)
                 && covers(other.1, self.primary_role)
         };
-        (same(one, other) || same(other, one)) && about(&rules[self.rule]) == about(&rules[never.rule])
+        (same(one, other) || same(other, one)) && rules[self.rule].node_attribute == rules[never.rule].node_attribute
     }
 }
 
@@ -158,9 +157,7 @@ impl<'c> PairBuilder<'_, 'c> {
                     return;
                 }
                 for &earlier in &members[followed] {
-                    let turned = set.listed && score > Score::ZERO;
-                    let (dependent, primary) = if turned { (earlier, member) } else { (member, earlier) };
-                    self.push((dependent, set), (primary, set), score);
+                    self.push((member, set), (earlier, set), score);
                 }
             }
             if let Some((first, dependents)) = before {

@@ -33,7 +33,7 @@ impl Check<'_, '_, '_> {
             {
                 (
                     "can only have one primary, and one instance on each node",
-                    "remove `promoted-max`, `clone-node-max` and `globally-unique`".to_owned(),
+                    "remove `promoted-max`, `replicas-per-node` and `globally-unique`".to_owned(),
                 )
             } else if !has_choice
                 && (self.count_allowed_nodes(&around) < 3 || !is_always(|it| Some(it.clone_max? >= 3), true))
@@ -77,7 +77,7 @@ mod tests {
             ("", Some("needs a promotable clone")),
             ("promotable = true", None),
             ("promotable = true\npromoted-max = 2", Some("one primary")),
-            ("promotable = true\nclone-max = 2", Some("without_standby")),
+            ("promotable = true\nreplicas = 2", Some("without_standby")),
             ("promotable = true\navoid = \"n3\"", Some("without_standby")),
             ("promotable = true\navoid = \"n3\"\n[resources.pg.params]\nwithout_standby = \"wait\"", None),
         ] {

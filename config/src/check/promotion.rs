@@ -64,7 +64,7 @@ impl<'c> Check<'c, '_, '_> {
         let constraints = &self.config.written.constraints;
         let promoted = |role: Option<Role>| role == Some(Role::Promoted);
         for (it, span) in constraints.locations.iter().zip(&self.spots.locations) {
-            if promoted(it.role) || it.rules().iter().any(|rule| promoted(rule.role)) {
+            if promoted(it.role) {
                 let names = resolve_subject(&it.subject, &asked.several);
                 asked.add_all(&names, span);
             }

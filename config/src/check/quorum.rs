@@ -122,14 +122,14 @@ impl Check<'_, '_, '_> {
         let arbiters: Vec<&Node> = nodes.values().filter(|node| node.is_vote_only()).collect();
         let Some(first) = arbiters.first() else { return };
         if arbiters.len() == nodes.len() {
-            let message = "no node can run resources: every node has role = \"arbiter\"".to_owned();
+            let message = "no node can run resources: every node has role = \"vote-only\"".to_owned();
             let hint = Some("remove `role` from the nodes that should run resources".to_owned());
             self.report.error(self.spots.position(&ConfigPart::Node(first.name.clone())), message, hint);
         }
         for node in arbiters {
             let span = self.spots.position(&ConfigPart::Node(node.name.clone()));
             if node.votes == 0 {
-                let message = format!("`{}` has no function: role = \"arbiter\" without a vote", node.name);
+                let message = format!("`{}` has no function: role = \"vote-only\" without a vote", node.name);
                 let hint = Some("give the node a vote, or remove `role`".to_owned());
                 self.report.error(span, message, hint);
             } else if self.config.quorum.two_node {

@@ -73,10 +73,6 @@ impl Check<'_, '_, '_> {
 
     fn check_level_device(&mut self, node: &NodeId, device: &DeviceId, span: &Range<usize>) {
         match self.config.devices.get(device) {
-            // Pacemaker allows resources as devices.
-            None if self.names.contains(device.as_str()) => {
-                self.report.unsupported(span.clone(), "fencing levels whose devices are resources");
-            }
             None => {
                 let names = self.config.devices.keys().map(DeviceId::as_str);
                 let hint = self.suggest_name(device.as_str(), names, "[fencing.NAME]");

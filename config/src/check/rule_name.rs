@@ -17,7 +17,7 @@ impl Check<'_, '_, '_> {
         let constraints = &written.constraints;
         let mut rules: Vec<(&Rule, Range<usize>)> = Vec::new();
         for (location, span) in constraints.locations.iter().zip(&self.spots.locations) {
-            rules.extend(location.rules().iter().map(|it| (&it.rule, span.clone())));
+            rules.extend(location.rule().map(|rule| (rule, span.clone())));
         }
         for resource in written.resources.iter().flat_map(Resource::with_contents) {
             let found = resource.rules();

@@ -21,7 +21,6 @@ impl Check<'_, '_, '_> {
                 let bans = |it: &Location| {
                     matches!(&it.preference, LocationPreference::Node(on) if on.node == node.name && on.score.is_never())
                         && it.role.is_none()
-                        && it.lifetime.is_none()
                         && certainly_applies(&it.subject, &around)
                 };
                 if names().any(|it| it == attribute) || written.constraints.locations.iter().any(bans) {

@@ -10,13 +10,12 @@ impl Check<'_, '_, '_> {
         let written = &self.config.written;
         let parts = written.resources.iter().flat_map(Resource::with_contents).flat_map(|part| &part.meta);
         let is_set = parts.chain(&written.resource_defaults).any(|set| set.values.stickiness.is_some());
-        let peer_defaults = written.properties.iter().any(|set| set.values.peer_defaults == Some(true));
-        if !peer_defaults || is_set || written.resources.is_empty() {
+        if !self.config.properties.pacemaker_defaults || is_set || written.resources.is_empty() {
             return;
         }
         let message = "nothing keeps services on their nodes: they can move while both nodes are healthy".to_owned();
         let hint = "to keep them in place, write `stickiness = 1` in [defaults.resource]".to_owned();
-        let span = self.spots.position(&ConfigPart::Setting("properties", "peer-defaults"));
+        let span = self.spots.position(&ConfigPart::Setting("properties", "pacemaker-defaults"));
         self.report.warning(span, message, Some(hint));
     }
 }

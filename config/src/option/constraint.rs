@@ -14,13 +14,6 @@ const SETS: Opt = Opt::new(
     "Sets of resources, instead of single resources.",
 );
 
-const LIFETIME: Opt = Opt::new(
-    "lifetime",
-    ValueKind::Text,
-    OptionDefault::Unset("always"),
-    "Rule that must hold for the constraint to apply. See *Rules*.",
-);
-
 const ROLE: ValueKind = ValueKind::Choice(Role::WORDS);
 
 pub(crate) static LOCATION: Section = Section {
@@ -47,7 +40,7 @@ pub(crate) static LOCATION: Section = Section {
         Opt::new(
             "node",
             ValueKind::Name(ReferenceKind::Node),
-            OptionDefault::Unset("required, unless `rule` or `rules` is given"),
+            OptionDefault::Unset("required, unless `rule` is given"),
             "Node to which the score applies.",
         ),
         Opt::new(
@@ -64,12 +57,6 @@ pub(crate) static LOCATION: Section = Section {
             "With `rule`, instead of `score`: node attribute that contains the score.",
         ),
         Opt::new("rule", ValueKind::Text, OptionDefault::Unset("none"), "Rule that selects the nodes. See *Rules*."),
-        Opt::new(
-            "rules",
-            ValueKind::Tables(&LOCATION_RULE),
-            OptionDefault::Unset("none"),
-            "Several rules, each with its own score.",
-        ),
         Opt::new("role", ROLE, OptionDefault::Unset("any"), "Role of the instances to which the constraint applies."),
         Opt::new(
             "discovery",
@@ -79,28 +66,12 @@ pub(crate) static LOCATION: Section = Section {
              with such a constraint are probed.",
         )
         .peer("resource-discovery"),
-        LIFETIME,
     ],
     shared: &[],
-    later: &[],
-};
-
-pub(crate) static LOCATION_RULE: Section = Section {
-    header: "rules = [{ ... }]",
-    meaning: "One of several rules in a location constraint.",
-    options: &[
-        Opt::new("rule", ValueKind::Text, OptionDefault::Required, "Rule that selects the nodes. See *Rules*."),
-        Opt::new("score", ValueKind::Score, OptionDefault::Unset("none"), "Score of the nodes."),
-        Opt::new(
-            "score-attribute",
-            ValueKind::Text,
-            OptionDefault::Unset("none"),
-            "Node attribute that contains the score.",
-        ),
-        Opt::new("role", ROLE, OptionDefault::Unset("any"), "Role of the instances to which the rule applies."),
+    later: &[
+        ("lifetime", "lifetimes: add the date to `rule`, such as \"#uname eq alpha and date lt 2030-01-01\""),
+        ("rules", "lists of rules: add a [[location]] for each `rule`"),
     ],
-    shared: &[],
-    later: &[],
 };
 
 pub(crate) static COLOCATION: Section = Section {
@@ -158,7 +129,6 @@ pub(crate) static COLOCATION: Section = Section {
             "Whether preferences of the dependent affect the placement of the primary.",
         ),
         SETS,
-        LIFETIME,
     ],
     shared: &[],
     later: &[],
@@ -207,7 +177,6 @@ pub(crate) static ORDER: Section = Section {
             "If `first` is a clone: whether all its instances are required, or only one.",
         ),
         SETS,
-        LIFETIME,
     ],
     shared: &[],
     later: &[],
@@ -249,12 +218,6 @@ pub(crate) static RESOURCE_SET: Section = Section {
             OptionDefault::Unset("that of the constraint"),
             "Only in colocations: score of the colocation between the members.",
         ),
-        Opt::new(
-            "listed",
-            ValueKind::Bool,
-            OptionDefault::Bool(false),
-            "Only in colocations: each member follows the next one, not the previous one. Used in older files.",
-        ),
     ],
     shared: &[],
     later: &[],
@@ -280,7 +243,6 @@ pub(crate) static TICKET: Section = Section {
             "Policy for running resources when the ticket is lost. `freeze` leaves them running, but unmanaged.",
         ),
         SETS,
-        LIFETIME,
     ],
     shared: &[],
     later: &[],
@@ -288,8 +250,8 @@ pub(crate) static TICKET: Section = Section {
 
 pub(crate) static FENCING_LEVEL: Section = Section {
     header: "[[fencing-level]]",
-    meaning: "Fencing level for several nodes. If several tables match a node, levels by `node` take precedence, then \
-              those by `pattern`, then those by `attribute`. The option `fencing` of a node takes precedence over all.",
+    meaning: "Fencing level for several nodes, as `config import` writes it. Use the option `fencing` of each node instead, unless you need \
+              `confirm`. That option takes precedence, then levels by `node`, by `pattern`, and by `attribute`.",
     options: &[
         Opt::new(
             "pattern",

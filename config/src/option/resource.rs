@@ -2,7 +2,7 @@
 
 use super::table::{DAY, YEAR, duration_between};
 use super::{Opt, OptionDefault, ReferenceKind, Section, ValueKind};
-use crate::meta::{MultipleActive, Requires, RestartType, RollOutFailure};
+use crate::meta::{MultipleActive, Requires, RollOutFailure};
 use crate::operation::OnFail;
 use crate::role::Role;
 use crate::score::Score;
@@ -45,15 +45,15 @@ pub(crate) const META: &[Opt] = &[
     ),
     Opt::new(
         "migration-threshold",
-        ValueKind::Integer { min: 1, max: 1_000_000 },
+        ValueKind::Integer { min: 0, max: 1_000_000 },
         OptionDefault::Unset("no limit"),
-        "Number of failures on a node after which the resource may not run there until they are cleared.",
+        "Number of failures on a node after which the resource may not run there until they are cleared; 0 for no limit.",
     ),
     Opt::new(
         "failure-timeout",
-        duration_between(1, YEAR),
+        duration_between(0, YEAR),
         OptionDefault::Unset("never"),
-        "Time without a new failure after which old failures are cleared.",
+        "Time without a new failure after which old failures are cleared; `0s` for never.",
     ),
     Opt::new(
         "tolerated-failures",
@@ -100,16 +100,10 @@ pub(crate) const META: &[Opt] = &[
         "Whether the resource may run on nodes that other resources must leave because of the node's health.",
     ),
     Opt::new(
-        "restart-type",
-        ValueKind::Choice(RestartType::WORDS),
-        OptionDefault::Choice("ignore"),
-        "Whether a restart of the first resource of an optional order also restarts this one.",
-    ),
-    Opt::new(
         "meta",
         ValueKind::Values,
         OptionDefault::Unset("none"),
-        "Further meta attributes, by the names that agents and Pacemaker use, as text.",
+        "Further meta attributes for agents, as text. Those that have an option in the same table are rejected here.",
     ),
 ];
 
@@ -131,17 +125,19 @@ const INSTANCES: &[Opt] = &[
     )
     .also_tried(&["master-node-max"]),
     Opt::new(
-        "clone-max",
+        "replicas",
         ValueKind::Integer { min: 0, max: 10_000 },
         OptionDefault::Unset("the number of nodes"),
         "Maximum number of instances.",
-    ),
+    )
+    .peer("clone-max"),
     Opt::new(
-        "clone-node-max",
+        "replicas-per-node",
         ValueKind::Integer { min: 0, max: 10_000 },
         OptionDefault::Unset("1"),
         "Maximum number of instances per node.",
-    ),
+    )
+    .peer("clone-node-max"),
     Opt::new(
         "clone-min",
         ValueKind::Integer { min: 0, max: 10_000 },
@@ -193,14 +189,15 @@ const MIN_HEALTHY_TIME: Opt = Opt::new(
      is noticed, so this should be longer than the interval of the monitor.",
 );
 
-const ON_FAILURE: Opt = Opt::new(
-    "on-failure",
+const ON_ROLL_OUT_FAILURE: Opt = Opt::new(
+    "on-roll-out-failure",
     ValueKind::Choice(RollOutFailure::WORDS),
     OptionDefault::Choice("pause"),
     "Reaction if an instance fails while a change restarts one after the other. `pause`: the other instances keep the \
      old definition. `roll-back`: all return to it, also within a minute after the end. Both last until the definition \
      changes again or `resource cleanup` is run.",
-);
+)
+.also_tried(&["on-failure"]);
 
 /// Options of a container with replicas.
 const REPLICAS: [Opt; 4] = [
@@ -211,14 +208,15 @@ const REPLICAS: [Opt; 4] = [
         "Number of containers of `image`. They are the instances of the clone `NAME-replicas`. In `mounts`, `env`, `run`, \
          `check` and `engine-options`, `{replica}` stands for the number of the replica, from 0. Of a range of ports, \
          `\"8080-8089:80\"`, each replica has one.",
-    ),
+    )
+    .also_tried(&["clone-max"]),
     Opt::new(
         "replicas-per-node",
         ValueKind::Integer { min: 1, max: 1_000 },
         OptionDefault::Integer(1),
         "Maximum number of replicas on one node.",
     )
-    .also_tried(&["replicas-per-host"]),
+    .also_tried(&["replicas-per-host", "clone-node-max"]),
     Opt::new(
         "promoted-max",
         ValueKind::Integer { min: 0, max: 1_000 },
@@ -256,7 +254,7 @@ pub(crate) static SET: Section = Section {
     options: &[
         Opt::new(
             "of",
-            ValueKind::Choice(&["params", "meta", "utilization", "attributes", "properties", "resource", "operation"]),
+            ValueKind::Choice(&["params", "meta", "utilization", "attributes", "resource", "operation"]),
             OptionDefault::Required,
             "Target of the values: `params`, `meta` or `utilization` of a resource, `attributes` or `utilization` of a \
              node, or defaults for every `resource` or `operation`.",
@@ -459,7 +457,7 @@ pub(crate) static RESOURCE: Section = Section {
         REPLICAS[3],
         INSTANCES[6],
         MIN_HEALTHY_TIME,
-        ON_FAILURE,
+        ON_ROLL_OUT_FAILURE,
         SPREAD,
         MONITOR,
         OPERATIONS,
@@ -468,7 +466,7 @@ pub(crate) static RESOURCE: Section = Section {
             ValueKind::Name(ReferenceKind::Resource),
             OptionDefault::Unset("none"),
             "Template for options that are not set here. Operations are also completed: one with only a `timeout` here \
-             keeps the other options that it has in the template. With `peer-defaults`, an operation here replaces \
+             keeps the other options that it has in the template. With `pacemaker-defaults`, an operation here replaces \
              that of the template.",
         ),
         UTILIZATION,
@@ -521,7 +519,7 @@ pub(crate) static CLONE: Section = Section {
         INSTANCES[5],
         INSTANCES[6],
         MIN_HEALTHY_TIME,
-        ON_FAILURE,
+        ON_ROLL_OUT_FAILURE,
         SPREAD,
         INSTANCES[7],
         INSTANCES[8],
@@ -597,19 +595,6 @@ pub(crate) static OPERATION: Section = Section {
             ValueKind::Bool,
             OptionDefault::Bool(true),
             "Only for monitors: whether the monitor is repeated.",
-        ),
-        Opt::new("start-delay", duration_between(0, DAY), OptionDefault::Unset("none"), "Delay before the first call."),
-        Opt::new(
-            "interval-origin",
-            ValueKind::Text,
-            OptionDefault::Unset("none"),
-            "Time (ISO 8601) from which intervals are counted, instead of `start-delay`.",
-        ),
-        Opt::new(
-            "record-pending",
-            ValueKind::Bool,
-            OptionDefault::Bool(true),
-            "Whether the cluster records operations that are still running.",
         ),
         Opt::new("params", ValueKind::Values, OptionDefault::Unset("none"), "Parameters for this operation only."),
         Opt::new(

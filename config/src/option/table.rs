@@ -1,7 +1,7 @@
 //! Option tables: name, type, default, description, and the name in Pacemaker or Corosync. New options are added here.
 
 use super::access::ACCESS;
-use super::constraint::{COLOCATION, FENCING_LEVEL, LOCATION, LOCATION_RULE, ORDER, RESOURCE_SET, TICKET};
+use super::constraint::{COLOCATION, FENCING_LEVEL, LOCATION, ORDER, RESOURCE_SET, TICKET};
 use super::fencing::{FENCING_ACTION, MAX_DELAY};
 use super::resource::{CLONE, GROUP, META, META_ONLY, OPERATION, RESOURCE, SET, TEMPLATE};
 use super::{Opt, OptionDefault, ReferenceKind, Section, ValueKind};
@@ -27,7 +27,7 @@ const fn table_option(name: &'static str, kind: ValueKind, meaning: &'static str
 }
 
 /// Tables of the cluster file, in the order of `docs/reference.md`.
-pub(crate) const SECTIONS: [&Section; 28] = [
+pub(crate) const SECTIONS: [&Section; 27] = [
     &CLUSTER,
     &QUORUM,
     &ARBITER,
@@ -40,7 +40,6 @@ pub(crate) const SECTIONS: [&Section; 28] = [
     &CLONE,
     &TEMPLATE,
     &LOCATION,
-    &LOCATION_RULE,
     &COLOCATION,
     &ORDER,
     &TICKET,
@@ -305,9 +304,9 @@ pub(crate) static NODE: Section = Section {
         .peer("quorum_votes"),
         Opt::new(
             "role",
-            ValueKind::Choice(&["member", "arbiter", "remote"]),
+            ValueKind::Choice(&["member", "vote-only", "remote"]),
             OptionDefault::Choice("member"),
-            "`\"arbiter\"`: a vote-only node, such as a small host with the third vote. It runs no resources and is \
+            "`\"vote-only\"`: for example a small host with the third vote. It runs no resources and is \
              not probed, and it needs no agents and no fence device. It becomes DC only if no other node can. If it is \
              lost, it is not fenced, since it runs nothing that could become active twice. `\"remote\"`: a node that \
              runs resources but does not vote. It connects to every member, and a cluster can have hundreds of them.",
@@ -434,18 +433,13 @@ pub(crate) static FENCING: Section = Section {
         .peer("pcmk_reboot_timeout"),
         Opt::new(
             "delay",
-            duration_between(0, MAX_DELAY),
+            ValueKind::PerNode(&duration_between(0, MAX_DELAY)),
             seconds(0),
-            "Delay before fencing, so that of two nodes that fence each other one is faster.",
+            "Delay before fencing, so that of two nodes that fence each other one is faster. With `{ alpha = \"5s\" }`, \
+             only alpha is fenced 5 s later, which gives it time to fence the other node first.",
         )
-        .peer("pcmk_delay_base"),
-        Opt::new(
-            "node-delay",
-            ValueKind::Values,
-            OptionDefault::Unset("`delay` for all nodes"),
-            "Delays for single nodes, instead of `delay`. With `{ alpha = \"5s\" }`, alpha is fenced 5 s later, which \
-             gives it time to fence the other node first.",
-        ),
+        .peer("pcmk_delay_base")
+        .also_tried(&["node-delay"]),
         Opt::new("random-delay", duration_between(0, MAX_DELAY), seconds(0), "Maximum of an additional random delay.")
             .peer("pcmk_delay_max"),
         Opt::new(
@@ -723,70 +717,11 @@ pub(crate) static PROPERTIES: Section = Section {
              possible are used.",
         ),
         Opt::new(
-            "fencing-timeout",
-            duration_between(100, DAY),
-            seconds(60),
-            "Timeout of fencing, unless the device has its own.",
-        )
-        .peer("stonith-timeout"),
-        Opt::new(
             "priority-fencing-delay",
             duration_between(0, DAY),
             seconds(0),
             "When two nodes lose contact and both survive, the node with the less important resources waits this long \
              before it fences the other one. `0s`: long enough for the other node to fence first.",
-        ),
-        Opt::new(
-            "concurrent-fencing",
-            ValueKind::Bool,
-            OptionDefault::Bool(true),
-            "Whether several nodes are fenced at the same time.",
-        ),
-        Opt::new(
-            "have-watchdog",
-            ValueKind::Bool,
-            OptionDefault::Bool(false),
-            "Whether nodes can be relied on to reset themselves with a watchdog.",
-        ),
-        Opt::new(
-            "fencing-watchdog-timeout",
-            duration_between(0, DAY),
-            OptionDefault::Unset("none"),
-            "Time after which a lost node with a watchdog has reset itself.",
-        )
-        .peer("stonith-watchdog-timeout"),
-        Opt::new(
-            "stop-removed-resources",
-            ValueKind::Bool,
-            OptionDefault::Bool(true),
-            "Whether running resources that are no longer in the file are stopped.",
-        )
-        .peer("stop-orphan-resources"),
-        Opt::new(
-            "stop-removed-actions",
-            ValueKind::Bool,
-            OptionDefault::Bool(true),
-            "Whether monitors that are no longer in the file are cancelled.",
-        )
-        .peer("stop-orphan-actions"),
-        Opt::new(
-            "startup-probes",
-            ValueKind::Bool,
-            OptionDefault::Bool(true),
-            "Whether all nodes are probed for running resources before any are started.",
-        )
-        .peer("enable-startup-probes"),
-        Opt::new(
-            "shutdown-lock",
-            ValueKind::Bool,
-            OptionDefault::Bool(false),
-            "Whether resources of a node that was shut down wait for its return, instead of moving to another node.",
-        ),
-        Opt::new(
-            "shutdown-lock-limit",
-            duration_between(0, YEAR),
-            OptionDefault::Unset("no limit"),
-            "Maximum waiting time with `shutdown-lock`.",
         ),
         Opt::new(
             "node-health-strategy",
@@ -814,34 +749,22 @@ pub(crate) static PROPERTIES: Section = Section {
         ),
         Opt::new("node-health-red", ValueKind::Score, OptionDefault::Score(Score::NEVER), "Score for the value `red`."),
         Opt::new(
-            "node-pending-timeout",
-            duration_between(0, YEAR),
-            OptionDefault::Unset("none"),
-            "Time after which a node is fenced if it joined the ring but not the cluster.",
-        ),
-        Opt::new(
-            "migration-limit",
-            ValueKind::Integer { min: -1, max: 100_000 },
-            OptionDefault::Integer(-1),
-            "Maximum number of simultaneous live migrations per node; -1 for no limit.",
-        ),
-        Opt::new(
-            "peer-defaults",
+            "pacemaker-defaults",
             ValueKind::Bool,
             OptionDefault::Bool(false),
             "Use Pacemaker's defaults for unset options where they differ: `stickiness` is 0, or 1 for clones, and \
              there are no default monitors.",
-        ),
-        Opt::new(
-            "other",
-            ValueKind::Values,
-            OptionDefault::Unset("none"),
-            "Further properties, by their names in Pacemaker, as text.",
-        ),
-        NODE_SETS,
+        )
+        .also_tried(&["peer-defaults"]),
     ],
     shared: &[],
-    later: &[("cluster-recheck-interval", "periodic recheck: the cluster reacts to every timer when it expires")],
+    later: &[
+        ("cluster-recheck-interval", "periodic recheck: the cluster reacts to every timer when it expires"),
+        ("fencing-timeout", "common timeout of fence devices: set `timeout` in [fencing.NAME]"),
+        ("fencing-watchdog-timeout", "such property: add [fencing.NAME] with agent = \"watchdog\""),
+        ("shutdown-lock", "shutdown locks: disable the resources before the shutdown"),
+        ("stop-removed-resources", "such property: a removed resource keeps running if it was unmanaged"),
+    ],
 };
 
 const DEFAULT_SETS: Opt = Opt::new(

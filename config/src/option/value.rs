@@ -1,7 +1,7 @@
 //! Structs with one typed field per option.
 //!
 //! `read` accepts Pacemaker's names and values ([`crate::pacemaker_value`]). CIBs use them, and cluster files under
-//! `meta`, `options`, `other` and `sets`.
+//! `meta`, `options` and `sets`.
 
 use crate::pacemaker_value;
 use crate::role::Role;

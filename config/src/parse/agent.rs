@@ -29,7 +29,7 @@ const DEPENDENT_OPTIONS: [(&str, &[&str]); 14] = [
     ("promoted-max", &["replicas"]),
     ("max-unavailable", &["replicas"]),
     ("min-healthy-time", &["replicas"]),
-    ("on-failure", &["replicas"]),
+    ("on-roll-out-failure", &["replicas"]),
     ("spread", &["replicas"]),
 ];
 
@@ -284,36 +284,20 @@ fn is_plain(part: &str) -> bool {
 /// reported as unsupported.
 fn parse_agent(text: &Located<&str>, report: &mut Report<'_>) -> AgentRef {
     let parts: Vec<&str> = text.value.splitn(4, ':').collect();
-    let is_path = |name: &str| name.split('/').all(|part| part.is_empty() || is_plain(part));
-    let unsupported = match parts.as_slice() {
+    let (message, hint) = match parts.as_slice() {
         [name] if OWN_AGENTS.contains(name) => return AgentRef::new("ocf", Some(OWN_PROVIDER), name),
-        ["ocf", "pacemaker", "remote"] => {
-            let hint = "add [nodes.NAME] with role = \"remote\"".to_owned();
-            report.error(text.span.clone(), "a remote node needs no connection resource".to_owned(), Some(hint));
-            return AgentRef::default();
-        }
-        ["ocf", provider, kind] if is_plain(provider) && is_plain(kind) => None,
-        ["ocf", provider, kind] if is_plain(provider) && kind.starts_with('/') && is_path(kind) => {
-            Some("agents by path".to_owned())
-        }
-        ["fence", name] if is_path(name) => Some("fence devices as resources".to_owned()),
-        [class @ ("lsb" | "service" | "upstart" | "nagios" | "heartbeat"), name] if is_path(name) => {
-            Some(format!("agents of the class `{class}`"))
+        ["ocf", "pacemaker", "remote"] => (
+            "a remote node needs no connection resource".to_owned(),
+            "add [nodes.NAME] with role = \"remote\"".to_owned(),
+        ),
+        ["ocf", provider, kind] if is_plain(provider) && is_plain(kind) => {
+            return AgentRef::new("ocf", Some(provider), kind);
         }
         ["systemd", name @ ..] if is_unit(&name.join(":")) => return AgentRef::unit(&name.join(":")),
-        _ => {
-            let (message, hint) = agent_error(text.value, &parts);
-            report.error(text.span.clone(), message, Some(hint));
-            return AgentRef::default();
-        }
+        _ => agent_error(text.value, &parts),
     };
-    if let Some(what) = unsupported {
-        report.unsupported(text.span.clone(), &what);
-    }
-    match parts.as_slice() {
-        [class, provider, name] => AgentRef::new(class, Some(provider), name),
-        _ => AgentRef::new(parts[0], None, parts[1]),
-    }
+    report.error(text.span.clone(), message, Some(hint));
+    AgentRef::default()
 }
 
 /// Returns `true` if systemd accepts the name of a unit. A template without an instance (`x@.service`) cannot be
@@ -330,8 +314,13 @@ fn is_unit(name: &str) -> bool {
 fn agent_error(text: &str, parts: &[&str]) -> (String, String) {
     let class = parts[0];
     match class {
-        "stonith" => fence_agent_error(text),
-        _ if class.starts_with("fence_") => fence_agent_error(text),
+        _ if matches!(class, "stonith" | "fence") || class.starts_with("fence_") => {
+            let hint = "write [fencing.NAME] with agent and nodes".to_owned();
+            (format!("{text:?} is a fence agent, not a resource agent"), hint)
+        }
+        "lsb" | "service" if parts.len() == 2 => {
+            (format!("{text:?} is an init script, which is not supported"), format!("write \"systemd:{}\"", parts[1]))
+        }
         "ocf" if parts.len() == 2 => {
             let hint = format!("write \"ocf:heartbeat:{}\"", parts[1]);
             (format!("{text:?} has no provider"), hint)
@@ -343,15 +332,10 @@ fn agent_error(text: &str, parts: &[&str]) -> (String, String) {
         }
         "systemd" => (format!("{text:?} is not a valid unit name"), "write \"systemd:nginx\"".to_owned()),
         _ => {
-            let near = nearest_name(class, ["ocf", "command", "systemd", "address", "postgresql", "service", "lsb"])
+            let near = nearest_name(class, ["ocf", "command", "systemd", "address", "postgresql"])
                 .map(|word| format!("did you mean \"{word}\"? "));
             let hint = "write \"ocf:PROVIDER:TYPE\", \"systemd:UNIT\", \"address\" or \"command\"";
             (format!("{text:?} is not an agent"), format!("{}{hint}", near.unwrap_or_default()))
         }
     }
-}
-
-fn fence_agent_error(text: &str) -> (String, String) {
-    let message = format!("{text:?} is a fence agent, not a resource agent");
-    (message, "write [fencing.NAME] with agent and nodes; simulations also support \"fence:NAME\"".to_owned())
 }

@@ -7,12 +7,11 @@ use crate::constraint::{
     Colocation, Constraints, Discovery, Location, LocationPreference, LocationRule, LocationScore, LocationSubject,
     LossPolicy, OrderAction, OrderConstraint, OrderKind, ResourceSet, RuleScore, TicketConstraint,
 };
-use crate::option::{CLONE, COLOCATION, GROUP, LOCATION, LOCATION_RULE, ORDER, RESOURCE, RESOURCE_SET, TICKET};
+use crate::option::{CLONE, COLOCATION, GROUP, LOCATION, ORDER, RESOURCE, RESOURCE_SET, TICKET};
 use crate::position::Positions;
 use crate::report::Report;
 use crate::role::Role;
 use crate::score::Score;
-use crate::written::Rule;
 use std::ops::Range;
 use toml::de::DeTable;
 
@@ -79,7 +78,6 @@ impl Drafts {
                 role: None,
                 discovery: Discovery::Always,
                 preference: LocationPreference::Node(LocationScore { node: node.value.to_owned(), score }),
-                lifetime: None,
             };
             self.locations.push((node.span.clone(), location));
         }
@@ -133,7 +131,6 @@ fn read_sets(fields: &Fields<'_>, report: &mut Report<'_>) -> Vec<ResourceSet> {
             action: action(&of, "action"),
             kind: of.given_choice("kind").and_then(OrderKind::parse),
             score: of.given_score("score"),
-            listed: of.bool("listed"),
         });
     }
     sets
@@ -173,33 +170,20 @@ fn read_location(table: &Table<'_>, report: &mut Report<'_>) -> Option<Location>
         role: role(&fields, "role"),
         discovery: Discovery::parse(fields.choice("discovery")).unwrap_or_default(),
         preference,
-        lifetime: read_lifetime(&fields, report),
     })
 }
 
 fn read_preference(fields: &Fields<'_>, table: &Table<'_>, report: &mut Report<'_>) -> Option<LocationPreference> {
-    let message = match (fields.has("node"), fields.has("rule"), fields.has("rules")) {
-        (true, false, false) => match fields.given_score("score") {
+    let message = match (fields.has("node"), fields.has("rule")) {
+        (true, false) => match fields.given_score("score") {
             Some(score) => {
                 return Some(LocationPreference::Node(LocationScore { node: fields.string("node")?, score }));
             }
             None if fields.has("score") => return None,
             None => "a [[location]] with a `node` needs a `score`",
         },
-        (false, true, false) => {
-            return read_location_rule(fields, table, report).map(|rule| LocationPreference::Rules(vec![rule]));
-        }
-        (false, false, true) => {
-            let mut rules = Vec::new();
-            for table in fields.tables("rules") {
-                let subject = format!("a rule of {}", fields.subject);
-                let of = Fields::read_as(&LOCATION_RULE, subject, table.span.clone(), table.value, report);
-                let role = role(&of, "role");
-                rules.extend(read_location_rule(&of, table, report).map(|rule| LocationRule { role, ..rule }));
-            }
-            return Some(LocationPreference::Rules(rules));
-        }
-        _ => "a [[location]] needs one of `node`, `rule` and `rules`",
+        (false, true) => return read_location_rule(fields, table, report).map(LocationPreference::Rule),
+        _ => "a [[location]] needs either `node` or `rule`",
     };
     report.missing(table.span.clone(), message.to_owned(), None);
     None
@@ -216,7 +200,7 @@ fn read_location_rule(fields: &Fields<'_>, table: &Table<'_>, report: &mut Repor
             return None;
         }
     };
-    Some(LocationRule { rule, score, role: None })
+    Some(LocationRule { rule, score })
 }
 
 fn read_colocation(table: &Table<'_>, report: &mut Report<'_>) -> Option<Colocation> {
@@ -231,14 +215,7 @@ fn read_colocation(table: &Table<'_>, report: &mut Report<'_>) -> Option<Colocat
         node_attribute: fields.string("node-attribute"),
         influence: fields.given_bool("influence"),
         sets: read_sets(&fields, report),
-        lifetime: read_lifetime(&fields, report),
     })
-}
-
-/// Returns the rule that limits when the constraint applies.
-fn read_lifetime(fields: &Fields<'_>, report: &mut Report<'_>) -> Option<Rule> {
-    let text = fields.text("lifetime")?;
-    parse_rule(&text, report)
 }
 
 fn read_order(table: &Table<'_>, report: &mut Report<'_>) -> Option<OrderConstraint> {
@@ -269,7 +246,6 @@ fn read_order(table: &Table<'_>, report: &mut Report<'_>) -> Option<OrderConstra
         then: fields.string("then").unwrap_or_default(),
         then_action,
         sets,
-        lifetime: read_lifetime(&fields, report),
     })
 }
 
@@ -286,6 +262,5 @@ fn read_ticket(table: &Table<'_>, report: &mut Report<'_>) -> TicketConstraint {
         resource: fields.string("resource").unwrap_or_default(),
         role: role(&fields, "role"),
         sets: read_sets(&fields, report),
-        lifetime: read_lifetime(&fields, report),
     }
 }

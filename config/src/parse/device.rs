@@ -158,17 +158,17 @@ fn read_node_delays(
     report: &mut Report<'_>,
 ) -> BTreeMap<NodeId, Duration> {
     let mut delays = BTreeMap::new();
-    for (node, delay) in fields.pairs("node-delay") {
+    for (node, delay) in fields.pairs("delay") {
         let Some((known, _)) = plugs.iter().find(|(known, _)| known.as_str() == node.value) else {
             let hint = nearest_name(node.value, plugs.keys().map(NodeId::as_str));
-            let message = format!("`node-delay` of {} names {:?}, which is not in `nodes`", fields.subject, node.value);
+            let message = format!("`delay` of {} names {:?}, which is not in `nodes`", fields.subject, node.value);
             report.error(node.span.clone(), message, hint.map(|name| format!("did you mean `{name}`?")));
             continue;
         };
         match parse_duration(&delay.value) {
             Ok(delay) if delay <= MAX_DELAY => drop(delays.insert(known.clone(), delay)),
             _ => {
-                let message = format!("invalid `node-delay` of {}: {:?} for `{known}`", fields.subject, delay.value);
+                let message = format!("invalid `delay` of {}: {:?} for `{known}`", fields.subject, delay.value);
                 let hint = "write a duration such as \"5s\", at most \"10m\"".to_owned();
                 report.error(delay.span.clone(), message, Some(hint));
             }

@@ -82,6 +82,11 @@ impl<'a> Fields<'a> {
         self.section.all().filter_map(|option| Some((option, self.items.get(option.name)?.value.as_ref()?)))
     }
 
+    /// Returns the options that the table supports.
+    pub(super) fn options(&self) -> impl Iterator<Item = &'static Opt> {
+        self.section.all()
+    }
+
     /// Returns `true` if the table supports this option.
     pub(super) fn supports(&self, name: &str) -> bool {
         self.section.option(name).is_some()
@@ -235,7 +240,7 @@ impl<'a> Fields<'a> {
 }
 
 /// Returns `true` if `key` is a known other name of `option`, such as Pacemaker's.
-fn is_other_name(option: &Opt, key: &str) -> bool {
+pub(super) fn is_other_name(option: &Opt, key: &str) -> bool {
     option.also_tried.contains(&key) || option.peer.is_some_and(|peer| peer.split(", ").any(|word| word == key))
 }
 

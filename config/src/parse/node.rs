@@ -42,7 +42,7 @@ pub(super) fn read(
         let attributes = super::to_map(fields.pairs("attributes"));
         let has_attribute = |name: &str| attributes.get(name).and_then(|text| parse_boolean(text)) == Some(true);
         let role = match fields.choice("role") {
-            "arbiter" => NodeRole::Arbiter,
+            "vote-only" => NodeRole::VoteOnly,
             "remote" => NodeRole::Remote,
             _ => NodeRole::Member,
         };

@@ -206,7 +206,7 @@ fn a_resource_has_the_options_of_its_template() {
     assert_eq!(timeouts(&file("", "")), inherited);
     let own = "{ name = \"start\", params = { a = 1 } }, { name = \"monitor\", interval = \"10s\" }";
     assert_eq!(timeouts(&file("", own)), [(name("start"), 0, Some(94)), (name("monitor"), 10, Some(9))]);
-    let peer = "properties.peer-defaults = true\n";
+    let peer = "properties.pacemaker-defaults = true\n";
     assert_eq!(timeouts(&file(peer, own)), [(name("start"), 0, None), (name("monitor"), 10, None)], "as in Pacemaker");
 }
 

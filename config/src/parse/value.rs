@@ -81,6 +81,8 @@ impl ValueReader<'_, '_> {
                 Some(ParsedValue::Duration(fast))
             }
             ValueKind::Tempo { min, max, .. } => self.duration(value, min, max).map(ParsedValue::Duration),
+            ValueKind::PerNode(_) if value.get_ref().is_table() => self.pairs(value).map(ParsedValue::Pairs),
+            ValueKind::PerNode(kind) => self.read(*kind, value),
             ValueKind::Score => self.score(value).map(ParsedValue::Score),
             ValueKind::Choice(words) => self.choice(value, words).map(ParsedValue::Choice),
             ValueKind::Names(_) => match value.get_ref() {

@@ -1,8 +1,5 @@
 //! The cluster file as the scheduler reads it: nodes, resources and constraints, with Pacemaker's option names
 //! ([`crate::written`]).
-//!
-//! The other parsers produce typed values for the daemon. Settings that only the scheduler supports are reported as
-//! unsupported ([`Report::beyond`]).
 
 pub(super) mod replicas;
 mod resource;
@@ -34,8 +31,7 @@ pub(super) fn read(file: &Fields<'_>, spots: &mut Positions, report: &mut Report
     };
     read_properties(file, &mut configuration, spots, report);
     read_defaults(file, &mut configuration, report);
-    let peer_defaults = configuration.properties.iter().any(|set| set.values.peer_defaults == Some(true));
-    configuration.apply_templates(peer_defaults);
+    configuration.apply_templates(configuration.properties[0].values.pacemaker_defaults == Some(true));
     configuration.resources.iter_mut().for_each(resource::add_default_monitor);
     resource::report_alike_instances(file, &configuration.resources, report);
     configuration
@@ -53,51 +49,6 @@ fn read_single<'a>(
     Some(Fields::read(section, "", table.span.clone(), table.value, report))
 }
 
-/// Properties that this version of the daemon does not support. They include `other`, which can contain any property,
-/// and `sets`, which only the scheduler evaluates.
-const UNSUPPORTED_PROPERTIES: [&str; 10] = [
-    "fencing-timeout",
-    "fencing-watchdog-timeout",
-    "have-watchdog",
-    "migration-limit",
-    "node-pending-timeout",
-    "other",
-    "sets",
-    "shutdown-lock",
-    "shutdown-lock-limit",
-    "startup-probes",
-];
-
-/// Options of operations that this version of the daemon does not support.
-const UNSUPPORTED_OPERATION_OPTIONS: [&str; 2] = ["start-delay", "interval-origin"];
-
-/// Returns `true` for an option that `apply` refuses. Only simulations of a Pacemaker cluster use it.
-pub(crate) fn is_only_simulated(section: &Section, name: &str) -> bool {
-    UNSUPPORTED_OPERATION_OPTIONS.contains(&name)
-        || std::ptr::eq(section, &PROPERTIES) && UNSUPPORTED_PROPERTIES.contains(&name)
-}
-
-/// Returns `true` if this version of the daemon supports this value of the property.
-#[must_use]
-pub fn supports_property(property: &str, value: &str) -> bool {
-    let policy = property == "no-quorum-policy" && matches!(value, "ignore" | "fence");
-    let known = PROPERTIES.options.iter().find(|option| option.name == property || option.peer == Some(property));
-    // A value that the option cannot hold would be written to `other`, which is unsupported.
-    let fits = known.is_none_or(|option| crate::write::format_value(option.kind, value).is_some());
-    !policy && fits && !UNSUPPORTED_PROPERTIES.contains(&property)
-}
-
-fn report_unsupported(fields: &Fields<'_>, report: &mut Report<'_>) {
-    for name in UNSUPPORTED_PROPERTIES.into_iter().filter(|name| fields.supports(name) && fields.has(name)) {
-        report.unsupported(fields.span_of(name), &format!("the property `{name}`"));
-    }
-    let policy = fields.given_choice("no-quorum-policy");
-    if let Some(policy) = policy.filter(|policy| !supports_property("no-quorum-policy", policy)) {
-        let what = format!("`no-quorum-policy = \"{policy}\"` instead of \"stop\", \"freeze\" or \"demote\"");
-        report.unsupported(fields.span_of("no-quorum-policy"), &what);
-    }
-}
-
 fn read_properties(
     file: &Fields<'_>,
     configuration: &mut Configuration,
@@ -105,14 +56,11 @@ fn read_properties(
     report: &mut Report<'_>,
 ) {
     let fields = setting::read_single(file, "properties", &PROPERTIES, spots, report);
-    report_unsupported(&fields, report);
     let mut own = AttributeSet::<PropertyOptions> { id: "properties".to_owned(), ..AttributeSet::default() };
     values::read_given(&fields, |_| true, &mut own.values);
-    values::read_pairs(fields.pairs("other"), &mut own.values, report);
-    let peer_defaults = own.values.peer_defaults == Some(true);
-    values::check_set_kinds(&fields, &["properties"], report);
-    configuration.properties = std::iter::once(own).chain(values::read_sets(&fields, "properties", report)).collect();
-    if !peer_defaults {
+    let pacemaker_defaults = own.values.pacemaker_defaults == Some(true);
+    configuration.properties = vec![own];
+    if !pacemaker_defaults {
         // The lowest score: every configured value takes precedence.
         configuration.resource_defaults.push(AttributeSet {
             id: "built-in".to_owned(),
@@ -150,7 +98,7 @@ fn read_nodes(file: &Fields<'_>, report: &mut Report<'_>) -> Vec<Node> {
     let mut nodes = Vec::new();
     for (name, table) in file.named_tables("nodes") {
         let fields = Fields::read(&NODE, name.value, name.span.clone(), table, report);
-        let kind = if fields.choice("role") == "arbiter" { NodeKind::Ping } else { NodeKind::Member };
+        let kind = if fields.choice("role") == "vote-only" { NodeKind::Ping } else { NodeKind::Member };
         nodes.push(read_node(name, &fields, kind, report));
     }
     nodes

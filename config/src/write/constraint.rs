@@ -7,7 +7,6 @@ use crate::constraint::{
     OrderConstraint, OrderKind, ResourceSet, RuleScore, TicketConstraint,
 };
 use crate::role::Role;
-use crate::written::Rule;
 
 impl Writer {
     /// Returns the constraints without references to unknown resources, which are errors in a cluster file.
@@ -54,25 +53,7 @@ impl Writer {
         }
     }
 
-    /// Returns a rule as text. If that is impossible, lists `what` as left out.
-    fn rule_text(&mut self, rule: &Rule, what: &str) -> Option<String> {
-        let text = rule.text();
-        if text.is_none() {
-            self.leave_out(format!("{what}: its rule cannot be written as text"));
-        }
-        text
-    }
-
-    /// Writes the line `lifetime`. Returns `None` if the constraint must be left out because of its rule.
-    fn push_lifetime(&mut self, table: &mut Table, lifetime: Option<&Rule>, what: &str) -> Option<()> {
-        if let Some(rule) = lifetime {
-            let text = self.rule_text(rule, what)?;
-            table.push_line("lifetime", &quote(&text));
-        }
-        Some(())
-    }
-
-    fn write_location(&mut self, location: &Location) -> Option<()> {
+    fn write_location(&mut self, location: &Location) {
         let what = format!("the location {}", location.id);
         let mut table = Table::new("[[location]]");
         match &location.subject {
@@ -85,45 +66,30 @@ impl Writer {
         table.push_optional("role", location.role.map(Role::as_str));
         match &location.preference {
             LocationPreference::Node(node) if !self.nodes.contains(&node.node) => {
-                self.leave_out(format!("{what}: there is no node {}", node.node));
-                return None;
+                return self.leave_out(format!("{what}: there is no node {}", node.node));
             }
             LocationPreference::Node(node) => {
                 table.push_line("node", &quote(&node.node));
                 table.push_line("score", &format_score(node.score));
             }
-            LocationPreference::Rules(rules) => {
-                let lines: Vec<_> =
-                    rules.iter().map(|rule| self.location_rule_parts(rule, &what)).collect::<Option<_>>()?;
-                match rules.as_slice() {
-                    [one] if one.role.is_none() => table.push_lines(&lines[0].join("\n")),
-                    _ => {
-                        let items = lines.iter().map(|parts| format!("  {{ {} }},\n", parts.join(", ")));
-                        table.push_line("rules", &format!("[\n{}]", items.collect::<String>()));
-                    }
+            LocationPreference::Rule(LocationRule { rule, score }) => {
+                let Some(text) = rule.text() else {
+                    return self.leave_out(format!("{what}: its rule cannot be written as text"));
+                };
+                table.push_line("rule", &quote(&text));
+                match score {
+                    RuleScore::Attribute(attribute) => table.push_line("score-attribute", &quote(attribute)),
+                    RuleScore::Score(score) => table.push_line("score", &format_score(*score)),
                 }
             }
         }
         if location.discovery != Discovery::Always {
             table.push_line("discovery", &quote(location.discovery.as_str()));
         }
-        self.push_lifetime(&mut table, location.lifetime.as_ref(), &what)?;
         self.push_table(table);
-        Some(())
     }
 
-    fn location_rule_parts(&mut self, rule: &LocationRule, what: &str) -> Option<Vec<String>> {
-        let mut parts = vec![format!("rule = {}", quote(&self.rule_text(&rule.rule, what)?))];
-        parts.push(match &rule.score {
-            RuleScore::Attribute(attribute) => format!("score-attribute = {}", quote(attribute)),
-            RuleScore::Score(worth) => format!("score = {}", format_score(*worth)),
-        });
-        parts.extend(rule.role.map(|role| format!("role = {}", quote(role.as_str()))));
-        Some(parts)
-    }
-
-    fn write_colocation(&mut self, colocation: &Colocation) -> Option<()> {
-        let what = format!("the colocation {}", colocation.id);
+    fn write_colocation(&mut self, colocation: &Colocation) {
         let mut table = Table::new("[[colocation]]");
         if colocation.sets.is_empty() {
             table.push_line("dependent", &quote(&colocation.dependent));
@@ -138,12 +104,10 @@ impl Writer {
         if let Some(influence) = colocation.influence {
             table.push_line("influence", &influence.to_string());
         }
-        self.push_lifetime(&mut table, colocation.lifetime.as_ref(), &what)?;
         self.push_table(table);
-        Some(())
     }
 
-    fn write_order(&mut self, order: &OrderConstraint) -> Option<()> {
+    fn write_order(&mut self, order: &OrderConstraint) {
         let mut table = Table::new("[[order]]");
         if order.sets.is_empty() {
             table.push_line("first", &quote(&order.first));
@@ -166,12 +130,10 @@ impl Writer {
         if !order.require_all {
             table.push_line("require-all", "false");
         }
-        self.push_lifetime(&mut table, order.lifetime.as_ref(), &format!("the order {}", order.id))?;
         self.push_table(table);
-        Some(())
     }
 
-    fn write_ticket(&mut self, ticket: &TicketConstraint) -> Option<()> {
+    fn write_ticket(&mut self, ticket: &TicketConstraint) {
         let mut table = Table::new("[[ticket]]");
         table.push_line("ticket", &quote(&ticket.ticket));
         if ticket.sets.is_empty() {
@@ -181,9 +143,7 @@ impl Writer {
             table.push_line("sets", &sets_text(&ticket.sets));
         }
         table.push_optional("loss-policy", ticket.loss_policy.map(|policy| policy.as_str()));
-        self.push_lifetime(&mut table, ticket.lifetime.as_ref(), &format!("the ticket constraint {}", ticket.id))?;
         self.push_table(table);
-        Some(())
     }
 }
 
@@ -198,7 +158,7 @@ fn sets_text(sets: &[ResourceSet]) -> String {
 
 /// Returns the options of a set, except its members, in the syntax of a cluster file.
 pub(crate) fn set_options(set: &ResourceSet) -> Vec<(&'static str, String)> {
-    let ResourceSet { id: _, members: _, sequential, require_all, role, action, kind, score: own, listed } = set;
+    let ResourceSet { id: _, members: _, sequential, require_all, role, action, kind, score: own } = set;
     let options = [
         ("sequential", (!sequential).then(|| "false".to_owned())),
         ("require-all", (!require_all).then(|| "false".to_owned())),
@@ -206,7 +166,6 @@ pub(crate) fn set_options(set: &ResourceSet) -> Vec<(&'static str, String)> {
         ("action", action.map(|action| quote(action.as_str()))),
         ("kind", kind.map(|kind| quote(kind.as_str()))),
         ("score", own.map(format_score)),
-        ("listed", listed.then(|| "true".to_owned())),
     ];
     options.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
 }

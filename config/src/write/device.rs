@@ -59,7 +59,7 @@ fn push_call_options(device: &Device, table: &mut Table) {
     table.push_optional("plug-parameter", plug_parameter.as_ref());
     if !node_delays.is_empty() {
         let delays = node_delays.iter().map(|(node, delay)| (node, format_duration(*delay)));
-        table.push_line("node-delay", &format_pairs(delays));
+        table.push_line("delay", &format_pairs(delays));
     }
     if !random_delay.is_zero() {
         table.push_line("random-delay", &quote(&format_duration(*random_delay)));

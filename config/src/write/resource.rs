@@ -94,7 +94,12 @@ impl Writer {
 
     fn push_meta(&mut self, table: &mut Table, resource: &Resource) {
         let (own, _) = split_sets(&resource.meta);
-        table.push_options(META, &own, "meta", &mut self.left_out);
+        let options: Vec<_> = match resource.kind {
+            ResourceKind::Clone(_) => CLONE.all().filter(|option| option.name != "resource").copied().collect(),
+            _ => META.to_vec(),
+        };
+        let others = table.push_options(&options, own, &resource.id, &mut self.left_out);
+        table.push_values("meta", &others, &mut self.left_out);
     }
 
     /// Writes the sets of a resource, which are a single list at the end of its table.
@@ -198,9 +203,7 @@ impl Writer {
     fn write_clone(&mut self, clone: &Resource, child: &Resource) {
         let mut table = Table::new(&format!("[clones.{}]", format_key(&clone.id)));
         table.push_line("resource", &quote(&child.id));
-        let (own, _) = split_sets(&clone.meta);
-        let options: Vec<_> = CLONE.all().filter(|option| option.name != "resource").copied().collect();
-        table.push_options(&options, &own, "meta", &mut self.left_out);
+        self.push_meta(&mut table, clone);
         self.finish_with_sets(table, clone, &[]);
         self.write_resource(child);
     }

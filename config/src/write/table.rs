@@ -35,12 +35,6 @@ impl Table {
         }
     }
 
-    /// Adds lines unchanged.
-    pub(super) fn push_lines(&mut self, lines: &str) {
-        self.text.push_str(lines);
-        self.text.push('\n');
-    }
-
     pub(super) fn finish(mut self) -> String {
         if !self.sets.is_empty() {
             let lines: String = self.sets.iter().map(|set| format!("  {set},\n")).collect();
@@ -54,24 +48,28 @@ impl Table {
         self.sets
     }
 
-    /// Writes values under the options that can hold them, and all others as text into the table `rest`.
-    pub(super) fn push_options(&mut self, options: &[Opt], values: &[Value], rest: &str, left_out: &mut Vec<String>) {
-        let mut others: Vec<Value> = Vec::new();
-        let mut used: Vec<&str> = Vec::new();
+    /// Writes values under the options with their names, and lists those that their option cannot hold. Returns the
+    /// values that have no option. `of` is their owner.
+    pub(super) fn push_options(
+        &mut self,
+        options: &[Opt],
+        values: Vec<Value>,
+        of: &str,
+        left_out: &mut Vec<String>,
+    ) -> Vec<Value> {
+        let mut others = Vec::new();
         for value in values {
-            let option = options.iter().find(|option| has_name(option, &value.name));
-            let text = option.zip(value.value.as_deref()).and_then(|(option, text)| format_value(option.kind, text));
-            match option.zip(text) {
-                Some((option, text)) if !used.contains(&option.name) => {
-                    used.push(option.name);
-                    self.push_line(option.name, &text);
-                }
-                _ if others.iter().any(|other| other.name == value.name) => {}
-                Some((option, _)) if has_name(option, &value.name) && used.contains(&option.name) => {}
-                _ => others.push(value.clone()),
+            let Some(option) = options.iter().find(|option| has_name(option, &value.name)) else {
+                others.push(value);
+                continue;
+            };
+            let text = value.value.unwrap_or_default();
+            match format_value(option.kind, &text) {
+                Some(text) => self.push_line(option.name, &text),
+                None => left_out.push(format!("{} = {text:?} of {of}: this version does not support it", value.name)),
             }
         }
-        self.push_values(rest, &others, left_out);
+        others
     }
 
     /// Writes the option `name`, a table of names and values, unless the table is empty.
@@ -155,7 +153,9 @@ pub(crate) fn format_value(kind: ValueKind, text: &str) -> Option<String> {
     match kind {
         ValueKind::Bool => parse_boolean(text).map(|yes| yes.to_string()),
         ValueKind::Integer { min, max } => {
-            text.parse::<i64>().ok().filter(|number| (min..=max).contains(number)).map(|number| number.to_string())
+            let infinite = || pacemaker_value::parse_score(text).filter(|it| it.is_mandatory() || it.is_never());
+            let number = text.parse::<i64>().ok().or_else(|| infinite().map(|it| it.value().into()));
+            number.filter(|number| (min..=max).contains(number)).map(|number| number.to_string())
         }
         ValueKind::Duration { min, max } | ValueKind::Tempo { min, max, .. } => parse_interval(text)
             .filter(|length| (min..=max).contains(length))

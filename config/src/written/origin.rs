@@ -74,8 +74,7 @@ impl Configuration {
         }
         names.extend(constraints.tickets.iter_mut().map(|it| &mut it.id));
         names.extend(self.fencing_levels.iter_mut().map(|it| &mut it.id));
-        names.extend(ids_of_sets(&mut self.properties).chain(ids_of_sets(&mut self.resource_defaults)));
-        names.extend(ids_of_sets(&mut self.operation_defaults));
+        names.extend(ids_of_sets(&mut self.resource_defaults).chain(ids_of_sets(&mut self.operation_defaults)));
         for resource in self.resources.iter_mut().chain(&mut self.templates) {
             collect_identifiers(resource, &mut names);
         }

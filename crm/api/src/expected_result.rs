@@ -59,7 +59,7 @@ impl ExpectedResult {
             .filter(|risk| managed.clone().any(|it| risk.subject.split([' ', ':']).next() == Some(it.name.as_str())));
         all.extend(left.map(|it| it.text.clone()));
         let has_all_nodes =
-            after.nodes.iter().all(|it| matches!(it.state, NodeCondition::Online | NodeCondition::Arbiter));
+            after.nodes.iter().all(|it| matches!(it.state, NodeCondition::Online | NodeCondition::VoteOnly));
         for resource in after.resources.iter().filter(|it| self.is_about(it)) {
             let old = before.resources.iter().find(|old| old.name == resource.name);
             let why = resource.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();

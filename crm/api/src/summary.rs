@@ -200,7 +200,7 @@ pub struct RollOutSummary {
     pub done: usize,
     /// Number of wanted instances.
     pub total: usize,
-    /// `true` if `on-failure` is "roll-back", `false` for "pause".
+    /// `true` if `on-roll-out-failure` is "roll-back", `false` for "pause".
     pub rolls_back: bool,
     /// Reason why the next step does not begin.
     pub waits_for: Option<String>,

@@ -497,19 +497,13 @@ impl Cib {
         }
     }
 
-    /// Checks that a running cluster can switch to this file. Refuses unsupported options, another cluster name, and
-    /// changes of nodes or votes that could cost quorum or hide running services. A running resource may be removed: it
-    /// is stopped with the agent that started it.
+    /// Checks that a running cluster can switch to this file. Refuses another cluster name, and changes of nodes or
+    /// votes that could cost quorum or hide running services. A running resource may be removed: it is stopped with the
+    /// agent that started it.
     pub fn check_new_config(&self, config: &Arc<Config>) -> Result<(), RefusedChange> {
         let refuse = |what: String, hint: &str| Err(RefusedChange::new(Refusal::Invalid, what, Some(hint)));
         let stopped = "stop the daemon on every node, replace the file there, and start them again";
         let now = &self.config;
-        if let Some(first) = config.beyond.first() {
-            let more = config.beyond.len() - 1;
-            let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-            let what = format!("unsupported in this version: {first}{more}");
-            return refuse(what, "run: paceline validate FILE; to see its effect: paceline simulate --config FILE");
-        }
         if config.cluster.name != now.cluster.name {
             return refuse("this version cannot rename a running cluster".to_owned(), stopped);
         }

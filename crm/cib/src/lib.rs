@@ -273,10 +273,10 @@ impl Cib {
     /// Creates the CIB of a node that has not joined a view yet, with this durable part and no status of resources.
     ///
     /// # Errors
-    /// Returns the problems of the cluster file if it is invalid or needs features that this version does not support.
+    /// Returns the problems of the cluster file if it is invalid.
     pub fn new(mut durable: Durable) -> Result<Cib, Vec<Problem>> {
         let parsed = config::parse_stored(&durable.text);
-        let Some(config) = parsed.config.filter(|config| config.beyond.is_empty()) else { return Err(parsed.problems) };
+        let Some(config) = parsed.config else { return Err(parsed.problems) };
         let nodes = Nodes(config.nodes.keys().map(|node| (node.clone(), NodeStatus::default())).collect());
         durable.numbers.assign(config.nodes.keys());
         let config = Arc::new(config);

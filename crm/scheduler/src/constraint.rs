@@ -11,11 +11,10 @@ pub(crate) mod ticket;
 use crate::graph::Task;
 use crate::index::{NodeIx, ResourceIx};
 use crate::role::Role;
-use crate::rule::{self, RuleContext};
-use crate::situation::{Discovery, LossPolicy, OrderKind, Rule};
+use crate::situation::{Discovery, LossPolicy, OrderKind};
 use config::Score;
 
-/// Active constraints of a configuration, with resolved names.
+/// Constraints of a configuration, with resolved names.
 #[derive(Clone, Debug, Default)]
 pub struct Constraints {
     /// Location constraints.
@@ -156,10 +155,4 @@ pub fn resolve(facts: &crate::facts::Facts<'_>) -> Constraints {
     ticket::resolve(facts, &mut constraints);
     order::resolve(facts, &mut constraints);
     constraints
-}
-
-/// Returns `true` if a constraint with this lifetime is active now.
-fn is_active(facts: &crate::facts::Facts<'_>, lifetime: Option<&Rule>) -> bool {
-    let context = RuleContext { now_ms: facts.situation.now_ms, ..RuleContext::default() };
-    lifetime.is_none_or(|lifetime| rule::holds(lifetime, &context))
 }

@@ -97,7 +97,7 @@ impl<'f, 'a> Simulation<'f, 'a> {
                     self.clear_failures(status, &self.facts[at].base);
                 }
             }
-            ScheduledOperation::Forget | ScheduledOperation::DropHistory => self.delete_history(status, &name),
+            ScheduledOperation::Forget => self.delete_history(status, &name),
             ScheduledOperation::CancelMonitor => {
                 let ended =
                     |it: &OperationHistory| it.name == OperationName::Monitor && it.interval_ms == action.interval_ms;
@@ -136,9 +136,6 @@ impl<'f, 'a> Simulation<'f, 'a> {
         let (call, interval_ms) = (self.call, action.interval_ms);
         let now = self.situation.now_ms.div_euclid(1000);
         let (migrate_source, migrate_target) = action.migration.clone().unzip();
-        let on = action.node.as_deref().and_then(|name| self.nodes.get(name)).copied();
-        let lock = found.map(|at| &self.facts[at]).filter(|it| it.lock.is_some() && it.lock == on);
-        let lock_since = lock.and_then(|it| it.lock_since);
         let agent = found.and_then(|at| self.facts[at].agent.as_deref());
         let history = Arc::make_mut(self.history(status, found, name));
         let is_migration = |name| matches!(name, OperationName::MigrateTo | OperationName::MigrateFrom);
@@ -149,13 +146,8 @@ impl<'f, 'a> Simulation<'f, 'a> {
             let ended = operation == OperationName::Stop && it.interval_ms > 0;
             it.is_last_failure || !(repeated || older || ended || it.status == OperationStatus::Pending)
         });
-        match operation {
-            OperationName::Start => {
-                history.restart = None;
-                history.shutdown_lock = None;
-            }
-            OperationName::Stop => history.shutdown_lock = lock_since,
-            _ => {}
+        if operation == OperationName::Start {
+            history.restart = None;
         }
         history.operations.push(OperationHistory {
             name: operation,
@@ -178,7 +170,7 @@ impl<'f, 'a> Simulation<'f, 'a> {
     fn fence_node(&mut self, status: usize) {
         self.clear_node(status);
         let status = &mut self.situation.status[status];
-        (status.presence, status.shutdown, status.terminate) = (Presence::Offline, None, false);
+        (status.presence, status.shutdown, status.terminate) = (Presence::Offline, false, false);
     }
 
     fn unfence_node(&mut self, status: usize) {

@@ -406,7 +406,7 @@ impl Explainer<'_, '_> {
                 ("colocation", self.constraints.colocations.get(at as usize).map_or("", |it| &it.id))
             }
             ScoreCause::Ticket(at) => ("ticket", &self.constraints.tickets[at].id),
-            ScoreCause::Listed | ScoreCause::Health | ScoreCause::NotOpened | ScoreCause::Lock(_) => ("node", ""),
+            ScoreCause::Listed | ScoreCause::Health | ScoreCause::NotOpened => ("node", ""),
             ScoreCause::Spread(..) => ("spread", ""),
             ScoreCause::Stickiness => ("stickiness", ""),
             ScoreCause::Unmanaged => ("unmanaged", ""),

@@ -148,14 +148,6 @@ impl Facts<'_> {
         }
     }
 
-    /// Returns `true` if a resource restarts with the first resource of an optional order (`restart-type`). The
-    /// setting of a group or clone has no effect if all its members override it.
-    #[must_use]
-    pub(crate) fn follows_restarts(&self, resource: ResourceIx) -> bool {
-        let restarts = |at: ResourceIx| self[at].meta.restart_type_restart;
-        restarts(resource) && self.primitives(resource).into_iter().any(restarts)
-    }
-
     /// Sets the recheck time to `moment_ms` if that is earlier.
     pub(crate) fn recheck_at(&mut self, moment_ms: Option<i64>) {
         self.recheck_ms = [self.recheck_ms, moment_ms].into_iter().flatten().min();
@@ -195,10 +187,9 @@ impl Facts<'_> {
         !self.situation.roll_outs.is_empty() && self.situation.is_withheld(&self[resource].base, &self[node].name)
     }
 
-    /// Returns `true` if a node can be fenced. If it is offline, this requires quorum or `no-quorum-policy = "ignore"`.
+    /// Returns `true` if a node can be fenced. If it is offline, this requires quorum.
     pub(crate) fn can_fence(&self, node: NodeIx) -> bool {
-        let has_quorum = self.options.quorate || self.options.no_quorum_policy == NoQuorumPolicy::Ignore;
-        self.options.fencing_possible && (has_quorum || self[node].online)
+        self.options.fencing_possible && (self.options.quorate || self[node].online)
     }
 
     /// Returns `true` if any resource in a group or clone is critical. The option has the same effect on the group or
@@ -284,7 +275,6 @@ fn read_nodes(situation: &Situation) -> Facts<'_> {
     };
     facts.dc = facts.all_nodes().find(|&node| facts[node].online && facts[node].is_dc());
     let configuration = &situation.configuration;
-    facts.recheck_at(sets::next_change_ms(&configuration.properties, situation.now_ms));
     facts.recheck_at(sets::next_change_ms(&configuration.resource_defaults, situation.now_ms));
     facts.recheck_at(sets::next_change_ms(&configuration.operation_defaults, situation.now_ms));
     let of_nodes = configuration.nodes.iter().flat_map(|it| it.attributes.iter().chain(&it.utilization));

@@ -139,8 +139,6 @@ impl Injection {
                 Ok(())
             }
             Injection::Quorum(quorate) => {
-                // A partition that loses quorum had it before.
-                situation.never_quorate &= !situation.quorate;
                 situation.quorate = *quorate;
                 Ok(())
             }

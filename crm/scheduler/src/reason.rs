@@ -32,12 +32,6 @@ pub enum Reason {
         /// Constraint that requires the ticket.
         constraint: String,
     },
-    /// The resource is locked to the named node, which was shut down, until that node returns (`shutdown-lock`).
-    Locked(String),
-    /// The lock to a node expired (`shutdown-lock-limit`).
-    LockExpired,
-    /// The lock to a node is void because the resource is active again.
-    LockVoid,
     /// The resource must run with another one that has no node.
     PrimaryNowhere {
         /// Name of the other resource.

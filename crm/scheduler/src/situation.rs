@@ -29,9 +29,6 @@ pub struct Situation {
     pub now_ms: i64,
     /// `true` if this partition has quorum.
     pub quorate: bool,
-    /// `true` if the partition never had quorum since it started. `no-quorum-policy = "fence"` then means `"stop"`.
-    #[serde(default)]
-    pub never_quorate: bool,
     /// Name or id of the DC, if known.
     pub dc: Option<String>,
     /// Configuration written by operators. Simulated situations share it.

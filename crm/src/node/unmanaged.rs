@@ -9,7 +9,7 @@ use crate::planning::{Situation, frozen_at, settings_at, unmanaged_at};
 use crate::schedule::{Schedule, performed};
 use cib::{Cib, ParameterDigests, UnmanagedByRules, UnmanagedChange};
 use config::written::Resource;
-use config::{Discovery, LocationPreference, NodeId, OperationName, ResourceId};
+use config::{Discovery, NodeId, OperationName, ResourceId};
 use scheduler::facts::{digest, operation};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -95,7 +95,7 @@ fn prevented_probes(situation: &Situation<'_>) -> BTreeSet<(NodeId, ResourceId)>
     let cib = situation.cib;
     let mut limits =
         cib.definitions.written.constraints.locations.iter().filter(|it| it.discovery != Discovery::Always);
-    if !limits.any(|it| it.lifetime.is_some() || matches!(it.preference, LocationPreference::Rules(_))) {
+    if !limits.any(|it| it.rule().is_some()) {
         return BTreeSet::new();
     }
     let leaving = cib.status.nodes.online().filter(|(node, it)| it.leaving || cib.cluster().is_stopping_guest(node));

@@ -11,7 +11,7 @@ use fencing::HistoryEntry;
 use scheduler::reason::{
     JOB_CONSTRAINT, REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
 };
-use scheduler::situation::{Configuration, InstanceId, Location, LocationPreference, LossPolicy, OrderKind, Resource};
+use scheduler::situation::{Configuration, InstanceId, Location, LossPolicy, OrderKind, Resource};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -72,8 +72,7 @@ pub(super) fn is_crashed_standby(cib: &Cib, id: &ResourceId, history: &cib::Hist
 /// connectivity or the health of nodes.
 fn keep_for_jobs(configuration: &mut Arc<Configuration>, cib: &Cib) {
     let (written, score) = (&cib.definitions.written, Score::new(JOB_STICKINESS));
-    let has_rules =
-        written.constraints.locations.iter().any(|it| matches!(it.preference, LocationPreference::Rules(_)));
+    let has_rules = written.constraints.rules().next().is_some();
     if has_rules || written.properties.iter().any(|set| set.values.node_health_strategy.is_some()) {
         return;
     }

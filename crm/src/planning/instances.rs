@@ -78,7 +78,7 @@ pub(crate) fn read_clones(situation: &Situation<'_>) -> BTreeMap<ResourceId, Clo
             related: related.filter_map(|part| configured_name(&facts[part].id)).collect(),
             max_unavailable: meta.max_unavailable.filter(|_| !is_at_once).unwrap_or(usize::MAX),
             min_healthy_ms: min_healthy_ms(facts, clone),
-            rolls_back: options.on_failure == Some(RollOutFailure::RollBack),
+            rolls_back: options.on_roll_out_failure == Some(RollOutFailure::RollBack),
             is_disabled: facts.primitives(clone).iter().all(|&it| facts[it].meta.target_role == Some(Role::Stopped)),
             ..CloneState::default()
         };

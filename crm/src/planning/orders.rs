@@ -124,9 +124,7 @@ fn convert_action(
         }
         ScheduledOperation::Fence(_) => fence_kind(situation, facts, node()?),
         ScheduledOperation::ClearFailures => Ok(ActionKind::ClearFailures { node: node()?, resource: resource()? }),
-        ScheduledOperation::Forget | ScheduledOperation::DropHistory => {
-            Ok(ActionKind::Forget { node: node()?, resource: resource()? })
-        }
+        ScheduledOperation::Forget => Ok(ActionKind::Forget { node: node()?, resource: resource()? }),
         ScheduledOperation::CancelMonitor => {
             let interval = Duration::from_millis(action.interval_ms);
             Ok(ActionKind::CancelMonitor { node: node()?, resource: resource()?, interval })

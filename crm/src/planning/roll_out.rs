@@ -387,8 +387,8 @@ impl Step<'_> {
         Some(self.after_failure(now, failure))
     }
 
-    /// Returns the state that `on-failure` asks for. Dependents leave the failed instances, and move to no other
-    /// one that has the new definition.
+    /// Returns the state that `on-roll-out-failure` asks for. Dependents leave the failed instances, and move to no
+    /// other one that has the new definition.
     fn after_failure(&self, now: &RollOut, failure: String) -> RollOut {
         let (cib, CloneState { running, dependents, failures, .. }) = (self.situation.cib, self.clone);
         let failure = format!("{failure}, while configuration {} was active", cib.durable.revision);

@@ -119,7 +119,7 @@ fn passed_nodes<'c>(
     let passing = |slow: &Instance<'c>| {
         let is_busy = slow.pending().any(|it| it.name != OperationName::Notify);
         let declines = || cib::promotion_offer(cib, &name, slow.node) == Some(false);
-        // Another instance may need its place among `clone-max`.
+        // Another instance may need its place among `replicas`.
         let makes_way = slow.has(Stop)
             && meta.clone_max < all.len() as i64
             && others(slow.node).any(|it| it.has(Start) && !is_recovered(it));

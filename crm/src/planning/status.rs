@@ -79,7 +79,7 @@ fn node_status(
     let blank = input::NodeStatus { id: name.to_string(), name: name.to_string(), ..input::NodeStatus::default() };
     let with = |presence| input::NodeStatus { presence, ..blank };
     // The state of a member may not be synchronised in this view yet.
-    let inactive = if member { Presence::Joining { since: None } } else { Presence::Offline };
+    let inactive = if member { Presence::Joining } else { Presence::Offline };
     match status.state {
         // Only the resources that may run there wait for it, see `hold.rs`.
         NodeState::Unseen if situation.waiting_for_nodes && situation.cib.config.is_remote(name) => {
@@ -94,7 +94,7 @@ fn node_status(
             let mut node = with(Presence::Offline);
             if !left {
                 node.presence = if member { Presence::Online } else { Presence::Lost };
-                node.shutdown = status.leaving.then_some(0);
+                node.shutdown = status.leaving;
                 // A fencing request cannot be withdrawn: the device may already be acting on it.
                 let incarnation = situation.cib.online_incarnation(name);
                 let mut open = situation.cib.status.fencing.open.values();
@@ -232,7 +232,6 @@ fn resource_history(
         unverified: history.has_weak_check && situation.cib.needs_precautionary_stop(id, node),
         keeps_stickiness: history.keeps_stickiness,
         operations,
-        ..ResourceHistory::default()
     })
 }
 

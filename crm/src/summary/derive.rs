@@ -218,7 +218,7 @@ fn summarize_node(cib: &Cib, now: &Facts<'_>, name: &NodeId, schedule: Option<&S
     let settings = now.node_named(name.as_str()).map(|at| &now[at]);
     let (standby, maintenance) = settings.map_or((false, false), |node| (node.standby, node.maintenance));
     let state = match status.map(|status| (status.state, status.leaving)) {
-        Some((NodeState::Online { .. }, false)) if cib.cluster().is_vote_only(name) => NodeCondition::Arbiter,
+        Some((NodeState::Online { .. }, false)) if cib.cluster().is_vote_only(name) => NodeCondition::VoteOnly,
         None | Some((NodeState::Unseen, _)) => NodeCondition::NotSeen,
         // A lost node for which `leaving` is set left cleanly, but resources were left running there.
         Some((NodeState::Offline, _) | (NodeState::Lost { .. }, true)) => NodeCondition::Offline,
@@ -255,7 +255,7 @@ fn summarize_roll_out(
         clone: clone.clone(),
         done: parts.clone().map(|it| it.instances.iter().filter(is_done).count()).min().unwrap_or(0),
         total: parts.map(|it| it.wanted.instances).max().unwrap_or(0),
-        rolls_back: options.is_some_and(|it| it.on_failure == Some(RollOutFailure::RollBack)),
+        rolls_back: options.is_some_and(|it| it.on_roll_out_failure == Some(RollOutFailure::RollBack)),
         waits_for: it.obstacle.as_ref().map(ToString::to_string),
         failure: it.paused.clone().or_else(|| it.rolled_back.clone()),
     }

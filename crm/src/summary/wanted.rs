@@ -8,7 +8,7 @@ use config::written::possible_values;
 use config::{NodeId, ResourceId};
 use scheduler::facts::Facts;
 
-/// Returns the `clone-max` of the clone of a primitive, unless it just runs on every node.
+/// Returns the `replicas` of the clone of a primitive, unless it just runs on every node.
 pub(crate) fn fixed_clone_max(cib: &Cib, facts: &Facts<'_>, name: &ResourceId) -> Option<usize> {
     let clone = &facts[facts.clone_of(facts.resource_named(name.as_str())?)?];
     let written = &cib.config.written;
@@ -16,7 +16,7 @@ pub(crate) fn fixed_clone_max(cib: &Cib, facts: &Facts<'_>, name: &ResourceId) -
     usize::try_from(clone.meta.clone_max).ok()
 }
 
-/// Returns the wanted instances of a primitive. Without `clone-max`, a clone has one on each node where it may run, or
+/// Returns the wanted instances of a primitive. Without `replicas`, a clone has one on each node where it may run, or
 /// could if it were managed or had not failed there. The plan may not consider a node yet that has just joined.
 pub(super) fn wanted_instances(
     cib: &Cib,

@@ -648,7 +648,7 @@ fn a_call_that_failed_is_made_again_as_often_as_the_device_says() {
 
 #[test]
 fn a_delay_is_drawn_again_within_its_bounds_and_may_be_that_of_the_node() {
-    let file = FILE.replace("delay = \"5s\"", "node-delay = { b = \"3s\" }\nrandom-delay = \"4s\"");
+    let file = FILE.replace("delay = \"5s\"", "delay = { b = \"3s\" }\nrandom-delay = \"4s\"");
     let mut scenario = Scenario::of("a", &file);
     let mut drawn = BTreeSet::new();
     for id in 0..20 {

@@ -189,10 +189,7 @@ pub fn service_of_address(address: Ipv4Addr) -> String {
 impl Unit {
     /// Returns the names of all units whose changes can affect this one.
     pub(crate) fn needs(&self) -> impl Iterator<Item = &String> {
-        let restarts = |service: &Service| service.meta.get("restart-type").is_some_and(|value| value == "\"restart\"");
-        let follows = self.services.iter().any(restarts);
-        let optional = self.loosely_after.iter().filter(move |(_, kind)| follows && **kind == "optional");
-        self.after.keys().chain(self.with.keys()).chain(self.near.keys()).chain(optional.map(|(name, _)| name))
+        self.after.keys().chain(self.with.keys()).chain(self.near.keys())
     }
 
     /// Renames another unit in the constraints of this one. Without a new name, removes these constraints.

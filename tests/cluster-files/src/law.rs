@@ -115,7 +115,7 @@ fn waits_per_node<'p>(period: &'p Period, unit: &'p Unit) -> impl Iterator<Item 
 /// Returns the number of instances of a unit, and of its promoted ones.
 fn expected_count(unit: &Unit, nodes: usize, all_nodes: usize) -> (usize, usize) {
     let Some(clone) = &unit.clone else { return (nodes.min(1), 0) };
-    // Without `clone-max`, there is one instance per node of the cluster, also if some are off.
+    // Without `replicas`, there is one instance per node of the cluster, also if some are off.
     let count = clone.max.unwrap_or(all_nodes).min(nodes * clone.node_max);
     (count, clone.promoted_max.unwrap_or(0).min(count))
 }

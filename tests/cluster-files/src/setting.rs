@@ -7,7 +7,7 @@ use fastrand::Rng;
 pub(crate) struct DrawnOption {
     /// Name in a cluster file.
     pub(crate) name: &'static str,
-    /// Name in Pacemaker, which `meta` and `sets` use.
+    /// Name in Pacemaker, which `sets` use.
     pub(crate) peer: &'static str,
     /// Values as TOML.
     values: &'static [&'static str],
@@ -18,7 +18,7 @@ const fn option(name: &'static str, peer: &'static str, values: &'static [&'stat
 }
 
 /// All meta attributes that are drawn.
-pub(crate) const META: [DrawnOption; 14] = [
+pub(crate) const META: [DrawnOption; 13] = [
     option("stickiness", "resource-stickiness", &["1", "7", "100"]),
     option("priority", "priority", &["0", "3", "10"]),
     option("migration-threshold", "migration-threshold", &["4", "1000"]),
@@ -28,7 +28,6 @@ pub(crate) const META: [DrawnOption; 14] = [
     option("requires", "requires", &["\"fencing\""]),
     option("multiple-active", "multiple-active", &["\"stop-start\"", "\"stop-unexpected\"", "\"stop-only\""]),
     option("allow-unhealthy-nodes", "allow-unhealthy-nodes", &["true", "false"]),
-    option("restart-type", "restart-type", &["\"restart\"", "\"ignore\""]),
     option("allow-migrate", "allow-migrate", &["true", "false"]),
     option("managed", "is-managed", &["true"]),
     option("maintenance", "maintenance", &["false"]),
@@ -39,10 +38,9 @@ pub(crate) const META: [DrawnOption; 14] = [
 pub(crate) const TARGET_ROLE: DrawnOption = option("target-role", "target-role", &["\"started\""]);
 
 /// Cluster properties that are drawn.
-pub(crate) const PROPERTIES: [DrawnOption; 26] = [
+pub(crate) const PROPERTIES: [DrawnOption; 23] = [
     option("batch-limit", "", &["0", "1", "30"]),
     option("node-action-limit", "", &["0", "1", "4"]),
-    option("concurrent-fencing", "", &["true", "false"]),
     option("fencing-action", "stonith-action", &["\"reboot\""]),
     option("fencing-enabled", "stonith-enabled", &["true"]),
     option("fencing-limit", "", &["2", "5"]),
@@ -57,14 +55,12 @@ pub(crate) const PROPERTIES: [DrawnOption; 26] = [
     option("node-health-yellow", "", &["-10"]),
     option("no-quorum-policy", "", &["\"stop\"", "\"freeze\"", "\"demote\""]),
     option("override-reminder", "", &["\"0s\"", "\"1h\""]),
-    option("peer-defaults", "", &["false"]),
+    option("pacemaker-defaults", "", &["false"]),
     option("placement-strategy", "", &["\"default\"", "\"utilization\"", "\"balanced\"", "\"minimal\""]),
     option("priority-fencing-delay", "", &["\"0s\"", "\"1s\""]),
     option("start-failure-is-fatal", "", &["true", "false"]),
     option("startup-fencing", "", &["true"]),
     option("stop-all-resources", "", &["false"]),
-    option("stop-removed-actions", "", &["true"]),
-    option("stop-removed-resources", "", &["true"]),
     option("symmetric-cluster", "", &["true"]),
 ];
 
@@ -79,16 +75,13 @@ pub(crate) const CONTAINER: [DrawnOption; 4] = [
 /// Options that have no effect in the sets of an order, a colocation and a ticket.
 pub(crate) const ORDER_SET: [DrawnOption; 3] =
     [option("kind", "", &["\"mandatory\""]), option("require-all", "", &["true"]), option("sequential", "", &["true"])];
-pub(crate) const COLOCATION_SET: [DrawnOption; 3] =
-    [option("listed", "", &["false"]), option("score", "", &["\"mandatory\""]), option("sequential", "", &["true"])];
+pub(crate) const COLOCATION_SET: [DrawnOption; 2] =
+    [option("score", "", &["\"mandatory\""]), option("sequential", "", &["true"])];
 pub(crate) const TICKET_SET: [DrawnOption; 1] = [option("role", "", &["\"started\""])];
 
 /// Options of operations that have no effect while nothing fails.
-pub(crate) const OPERATION: [DrawnOption; 3] = [
-    option("enabled", "", &["true"]),
-    option("on-fail", "", &["\"restart\""]),
-    option("record-pending", "", &["true", "false"]),
-];
+pub(crate) const OPERATION: [DrawnOption; 2] =
+    [option("enabled", "", &["true"]), option("on-fail", "", &["\"restart\""])];
 
 /// Options that have no effect with these values, by table. Each writing of an intent has others of them.
 pub(crate) const WITHOUT_EFFECT: [(&str, &[DrawnOption]); 10] = [
@@ -106,17 +99,10 @@ pub(crate) const WITHOUT_EFFECT: [(&str, &[DrawnOption]); 10] = [
     ("clones", &[option("promoted-node-max", "", &["1"])]),
     ("resources", &[option("utilization", "", &["{ cpu = 1 }", "{ cpu = 2, memory = 10 }"])]),
     ("templates", &[option("utilization", "", &["{ cpu = 1 }"])]),
-    ("location", &[option("discovery", "", &["\"always\""]), option("lifetime", "", &[ALWAYS])]),
+    ("location", &[option("discovery", "", &["\"always\""])]),
     ("colocation", &[option("dependent-role", "", &["\"started\""]), option("node-attribute", "", &["\"#uname\""])]),
     ("order", &[option("require-all", "", &["true"])]),
-    (
-        "ticket",
-        &[
-            option("loss-policy", "", &["\"stop\""]),
-            option("lifetime", "", &[ALWAYS]),
-            option("role", "", &["\"started\""]),
-        ],
-    ),
+    ("ticket", &[option("loss-policy", "", &["\"stop\""]), option("role", "", &["\"started\""])]),
     (
         "alerts",
         &[
@@ -137,9 +123,6 @@ pub(crate) const WITHOUT_EFFECT: [(&str, &[DrawnOption]); 10] = [
     ),
 ];
 
-/// Rule that always holds, as TOML.
-const ALWAYS: &str = "\"date gt 2001-01-01\"";
-
 impl DrawnOption {
     /// Returns a random value as TOML.
     pub(crate) fn draw(&self, rng: &mut Rng) -> String {
@@ -147,7 +130,7 @@ impl DrawnOption {
     }
 }
 
-/// Converts a TOML value to a TOML string, as `meta` and `sets` have it.
+/// Converts a TOML value to a TOML string, as `params` and `sets` have it.
 pub(crate) fn as_text(toml: &str) -> String {
     format!("\"{}\"", toml.trim_matches('"'))
 }

@@ -119,9 +119,9 @@ impl Writer<'_> {
             self.file.table(&header).set("resource", quoted(&inner));
             let mut options: Vec<(&str, String)> =
                 clone.options.iter().map(|(name, value)| (*name, value.clone())).collect();
-            options.extend(clone.max.map(|max| ("clone-max", max.to_string())));
+            options.extend(clone.max.map(|max| ("replicas", max.to_string())));
             if clone.node_max > 1 {
-                options.push(("clone-node-max", clone.node_max.to_string()));
+                options.push(("replicas-per-node", clone.node_max.to_string()));
                 options.push(("globally-unique", "true".to_owned()));
             }
             if let Some(max) = clone.promoted_max {
@@ -132,8 +132,9 @@ impl Writer<'_> {
                 options.push(("interleave", clone.interleave.to_string()));
             }
             for (name, value) in options {
-                let form = [Form::Plain, Form::Map, Form::StrongSet][self.rng.usize(..3)];
-                let setting = Setting { table: "meta", name, peer: name };
+                let form = [Form::Plain, Form::StrongSet][self.rng.usize(..2)];
+                let peer = name.replace("replicas-per-node", "clone-node-max").replace("replicas", "clone-max");
+                let setting = Setting { table: "meta", name, peer: &peer };
                 place::write(self.file.table(&header), setting, form, &value);
             }
         }

@@ -8,7 +8,6 @@
     <crm_config>
       <cluster_property_set id="options">
         <nvpair id="fencing" name="stonith-enabled" value="false"/>
-        <nvpair id="probes" name="enable-startup-probes" value="false"/>
       </cluster_property_set>
     </crm_config>
     <nodes>
@@ -29,6 +28,9 @@
     </resources>
     <constraints>
       <rsc_order id="after" first="dbs" then="web"/>
+      <rsc_location id="no-probes" rsc-pattern="." resource-discovery="never">
+        <rule id="everywhere" score="0"><expression id="named" attribute="#uname" operation="defined"/></rule>
+      </rsc_location>
     </constraints>
   </configuration>
   <status>

@@ -5,7 +5,6 @@
     <crm_config>
       <cluster_property_set id="options">
         <nvpair id="fencing" name="stonith-enabled" value="false"/>
-        <nvpair id="probes" name="enable-startup-probes" value="false"/>
       </cluster_property_set>
     </crm_config>
     <nodes>
@@ -30,6 +29,9 @@
       <rsc_colocation id="with" rsc="web" with-rsc="vip" score="INFINITY"/>
       <rsc_location id="only" rsc="mail" node="n2" score="-50"/>
       <rsc_colocation id="too" rsc="mail" with-rsc="vip" score="INFINITY"/>
+      <rsc_location id="no-probes" rsc-pattern="." resource-discovery="never">
+        <rule id="everywhere" score="0"><expression id="named" attribute="#uname" operation="defined"/></rule>
+      </rsc_location>
     </constraints>
   </configuration>
   <status>

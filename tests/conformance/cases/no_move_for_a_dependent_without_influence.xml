@@ -5,7 +5,6 @@
     <crm_config>
       <cluster_property_set id="options">
         <nvpair id="fencing" name="stonith-enabled" value="false"/>
-        <nvpair id="probes" name="enable-startup-probes" value="false"/>
       </cluster_property_set>
     </crm_config>
     <nodes>
@@ -23,6 +22,9 @@
     <constraints>
       <rsc_location id="avoid" rsc="web" node="n1" score="-50"/>
       <rsc_colocation id="with" rsc="web" with-rsc="vip" score="INFINITY" influence="false"/>
+      <rsc_location id="no-probes" rsc-pattern="." resource-discovery="never">
+        <rule id="everywhere" score="0"><expression id="named" attribute="#uname" operation="defined"/></rule>
+      </rsc_location>
     </constraints>
   </configuration>
   <status>

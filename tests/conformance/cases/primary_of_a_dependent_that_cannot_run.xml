@@ -7,7 +7,6 @@
     <crm_config>
       <cluster_property_set id="options">
         <nvpair id="fencing" name="stonith-enabled" value="false"/>
-        <nvpair id="probes" name="enable-startup-probes" value="false"/>
       </cluster_property_set>
     </crm_config>
     <nodes>
@@ -24,6 +23,9 @@
       <rsc_location id="not-b" rsc="b" node="n1" score="-INFINITY"/>
       <rsc_colocation id="c-a" rsc="c" with-rsc="a" score="INFINITY"/>
       <rsc_colocation id="c-b" rsc="c" with-rsc="b" score="INFINITY"/>
+      <rsc_location id="no-probes" rsc-pattern="." resource-discovery="never">
+        <rule id="everywhere" score="0"><expression id="named" attribute="#uname" operation="defined"/></rule>
+      </rsc_location>
     </constraints>
   </configuration>
   <status>

@@ -85,7 +85,7 @@ fn is_plain(facts: &Facts<'_>, constraints: &Constraints, at: ResourceIx) -> boo
         constraints.orders.iter().filter(|it| [it.first, it.then].map(|of| facts.top_level(of)).contains(&top));
     // With these settings, an operator prefers a stopped resource to a move.
     let is_pinned = it.meta.stickiness.is_some_and(Score::is_mandatory) || !it.meta.critical;
-    let is_plain = it.managed && !it.removed && !it.failed && it.lock.is_none();
+    let is_plain = it.managed && !it.removed && !it.failed;
     is_plain
         && !is_pinned
         && facts.clone_of(at).is_none()

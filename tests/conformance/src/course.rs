@@ -98,10 +98,7 @@ pub fn simulate_course(
 fn spares_services(schedule: &Schedule) -> bool {
     let spares = |it: &ScheduledAction| match it.operation {
         ScheduledOperation::Agent(name) => name == OperationName::Monitor,
-        ScheduledOperation::CancelMonitor
-        | ScheduledOperation::Forget
-        | ScheduledOperation::DropHistory
-        | ScheduledOperation::ClearFailures => true,
+        ScheduledOperation::CancelMonitor | ScheduledOperation::Forget | ScheduledOperation::ClearFailures => true,
         ScheduledOperation::Notify(..)
         | ScheduledOperation::Shutdown
         | ScheduledOperation::Fence(_)

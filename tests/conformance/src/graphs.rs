@@ -30,9 +30,9 @@ pub fn compare_all(directory: &Path) -> Result<BTreeMap<String, &'static str>, S
         let input = entry.map_err(|error| unreadable(&inputs, error))?.path();
         let file = input.file_name().unwrap_or_default().to_string_lossy();
         let Some(name) = file.strip_suffix(".xml").map(str::to_owned) else { continue };
-        let (mut situation, is_converted) =
+        let (mut situation, notes) =
             import::read_converted(&read(&input)?).map_err(|error| format!("{name}: {error}"))?;
-        if is_converted {
+        if notes.iter().any(|note| note == import::CONVERTED_NOTE) {
             continue;
         }
         let time = TIMES.iter().find(|(case, _)| *case == name).and_then(|(_, time)| date::parse_time(time));

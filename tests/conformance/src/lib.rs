@@ -6,6 +6,7 @@ pub mod after;
 pub mod availability;
 pub mod course;
 pub mod element;
+pub mod file;
 pub mod graphs;
 pub mod large;
 pub mod placement;

@@ -66,7 +66,7 @@ fn run() -> Result<String, String> {
         injection.apply(&mut situation)?;
     }
     if let Some(through) = through {
-        situation = through_cluster_file(&situation, &through)?;
+        situation = through_cluster_file(&mut situation, &through)?;
     }
     if format == "read" {
         return Ok(format!("{} resources\n", situation.configuration.resources.len()));
@@ -97,8 +97,8 @@ fn recorded_times(directory: &Path) -> Result<String, String> {
 
 /// Writes the configuration as a cluster file, and returns the situation with the configuration read from that text.
 /// `file` is the path of the cluster file, or `-` to write none.
-fn through_cluster_file(situation: &Situation, file: &str) -> Result<Situation, String> {
-    let written = import::cluster_file(situation, "imported");
+fn through_cluster_file(situation: &mut Situation, file: &str) -> Result<Situation, String> {
+    let written = conformance::file::write(situation);
     if file != "-" {
         std::fs::write(file, &written.text).map_err(|error| format!("cannot write {file}: {error}"))?;
     }

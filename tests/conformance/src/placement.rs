@@ -34,10 +34,6 @@ pub fn check_transition(before: &Situation, after: &Situation) -> Vec<String> {
     let after = facts::read(after);
     let (was, is) = (count_instances(&before), count_instances(&after));
     let mut wrong = Vec::new();
-    // The operator disabled the stop of removed resources, so surplus instances may stay.
-    if !before.options.stop_removed_resources {
-        return wrong;
-    }
     for (name, (limit, now)) in &is {
         let then = was.get(name).map(|(_, count)| *count).unwrap_or_default();
         let rules = [
@@ -86,8 +82,7 @@ fn count_instances(facts: &Facts<'_>) -> BTreeMap<String, (InstanceLimit, Instan
     counts
 }
 
-/// Returns `true` if the status of a node is reliable. Without fencing, the state of an offline node is unknown, and
-/// its histories are only read for shutdown locks.
+/// Returns `true` if the status of a node is reliable. Without fencing, the state of an offline node is unknown.
 fn is_status_reliable(facts: &Facts<'_>, node: NodeIx) -> bool {
     facts[node].online || facts.options.fencing_enabled
 }

@@ -7,7 +7,6 @@ mod digest;
 mod feature;
 mod health;
 mod history;
-mod lock;
 mod maintenance;
 mod member;
 mod migration;
@@ -191,7 +190,7 @@ fn random_options(rng: &mut Rng, fencing: bool) -> Vec<(&'static str, String)> {
         ("symmetric-cluster", &["false"], 8),
         ("start-failure-is-fatal", &["false"], 20),
         ("maintenance-mode", &["true"], 3),
-        ("stop-orphan-resources", &["false"], 5),
+        ("batch-limit", &["30"], 5),
         ("stop-all-resources", &["true"], 2),
         ("startup-fencing", &["false"], 10),
         ("placement-strategy", &["utilization", "balanced", "minimal"], 25),

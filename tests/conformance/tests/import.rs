@@ -24,8 +24,8 @@ enum Likeness {
     Equal,
 }
 
-fn through_a_file(situation: &Situation) -> (Likeness, String) {
-    let written = import::cluster_file(situation, "imported");
+fn through_a_file(situation: &mut Situation) -> (Likeness, String) {
+    let written = conformance::file::write(situation);
     let again = match import::with_cluster_file(situation, &written.text) {
         Ok(again) => again,
         Err(problems) => return (Likeness::Refused, problems.join("; ")),
@@ -95,7 +95,7 @@ fn random_clusters_decide_the_same_from_a_file() {
     for seed in 0..400 {
         let mut situation = import::read(&random::cib(seed)).expect("cannot read the CIB");
         situation.now_ms = random::NOW * 1000;
-        let (likeness, why) = through_a_file(&situation);
+        let (likeness, why) = through_a_file(&mut situation);
         if likeness == Likeness::Refused && why.contains("but mandatory in") {
             refused += 1;
         } else if likeness != Likeness::Equal {
@@ -141,7 +141,7 @@ fn nightly_recorded_cases_decide_the_same_from_a_file() {
             wrong.extend(violations.iter().map(|violation| format!("{name}: {violation}")));
             continue;
         }
-        let (likeness, why) = through_a_file(&situation);
+        let (likeness, why) = through_a_file(&mut situation);
         if (likeness < Likeness::Equal) != DIFFERENT.contains(&name) {
             wrong.push(format!("{name}: {likeness:?}: {why}"));
         }

@@ -119,7 +119,7 @@ fn damaged_cibs_are_refused_or_answered() {
 #[test]
 #[ignore = "slow"]
 fn damaged_cluster_files_are_refused_or_answered() {
-    let file = |seed| import::cluster_file(&situation(seed), "imported").text;
+    let file = |seed| conformance::file::write(&mut situation(seed)).text;
     survive("cluster file", file, |seed, text| import::with_cluster_file(&situation(seed), text).ok());
 }
 

@@ -111,7 +111,6 @@ fn clusters_that_showed_a_fault_keep_the_rules() {
         (731_000_000_899, "the colocation of a later member keeps the first member of a group stopped"),
         (731_000_008_080, "an instance starts against a colocation of the unpromoted role"),
         (731_000_008_921, "a member after an unmanaged one ignores the colocation of its clone"),
-        (731_000_008_979, "with shutdown locks and without fencing, an offline node keeps its resources"),
         (731_000_013_179, "an optional anti-colocation rules out the only node with enough capacity"),
         (731_000_021_272, "the source of a failed migration counts as healthy"),
         (731_000_017_131, "a group with a blocked member keeps the instances on other nodes from stopping"),

@@ -124,7 +124,7 @@ fn without_quorum_everything_stops_unless_an_option_says_otherwise() {
     let mut situation = cib(WEB, "", true);
     inject(&mut situation, "quorum", "no");
     assert_eq!(placed(&simulate(&situation), "web"), Vec::<String>::new());
-    inject(&mut situation, "property", "no-quorum-policy=ignore");
+    inject(&mut situation, "property", "no-quorum-policy=freeze");
     assert_eq!(placed(&simulate(&situation), "web"), ["Started n1"]);
 }
 

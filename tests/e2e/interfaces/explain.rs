@@ -83,7 +83,7 @@ fn remedies(sandbox: &Sandbox) -> Result<(), String> {
 }
 
 /// Files with unsupported settings are refused as a whole and change nothing.
-pub fn beyond() -> Result<(), String> {
+pub fn unsupported() -> Result<(), String> {
     with(&service("web", ""), |sandbox| {
         let before = (revision(sandbox)?, sandbox.paceline("alpha", &["config", "show"])?);
         let more = |name: &str, table: &str| sandbox.write(name, &format!("{}{table}", before.1));
@@ -94,7 +94,7 @@ pub fn beyond() -> Result<(), String> {
             ("bundle.toml", bundle, "bundles", "replicas"),
             ("remote.toml", "\n[remote-nodes.far]\n", "remote-nodes", "role"),
             ("guest.toml", guest, "remote-node", "guest-of"),
-            ("lock.toml", lock, "shutdown-lock", "simulate"),
+            ("lock.toml", lock, "shutdown-lock", "disable"),
         ] {
             let file = more(name, table)?;
             let file = file.to_string_lossy();
@@ -104,8 +104,7 @@ pub fn beyond() -> Result<(), String> {
             let keys = sandbox.base.join("keys");
             let init = ["cluster", "init", &file, "--out", &keys.to_string_lossy()].map(str::to_owned);
             let init: Vec<&str> = init.iter().map(String::as_str).collect();
-            let result = if hint == "simulate" { "no cluster was created" } else { "is not a valid cluster file" };
-            sandbox.run_on("alpha", &init)?.expect_output(1, &[word, result])?;
+            sandbox.run_on("alpha", &init)?.expect_output(1, &[word, "is not a valid cluster file"])?;
             if Path::new(&keys).exists() {
                 return Err("a refused file left keys behind".to_owned());
             }

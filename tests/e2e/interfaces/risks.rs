@@ -93,13 +93,15 @@ const SCENARIOS: &[Scenario] = &[
     },
     Scenario {
         kind: "configuration",
-        words: "remove one of their order constraints",
+        words: "would move endlessly",
         produce: |sandbox| {
-            let order = "[[order]]\nfirst = \"db\"\nthen = \"web\"\nlifetime = \"date gt 2020-01-02\"\n";
-            let file = sandbox.write("loop.toml", &(sandbox.paceline("alpha", &["config", "show"])? + order))?;
+            let pair = "[resources.c]\nrun = 'sleep 1d'\nstickiness = 0\n[resources.d]\nrun = 'sleep 1d'\nstickiness = 50\n\
+                        [[location]]\nresource = 'd'\nrule = 'defined #uname'\nscore = -50\n\
+                        [[colocation]]\ndependent = 'd'\nprimary = 'c'\nscore = 100\n";
+            let file = sandbox.write("pair.toml", &(sandbox.paceline("alpha", &["config", "show"])? + pair))?;
             paceline(sandbox, &format!("apply {}", file.display()))
         },
-        end: Some(|sandbox| paceline(sandbox, "constraint delete order-db-web")),
+        end: Some(|sandbox| paceline(sandbox, "resource delete c d --yes --wait")),
     },
     Scenario {
         kind: "quorum",
@@ -166,7 +168,7 @@ impl Scenario {
 
 pub fn produced_and_removed() -> Result<(), String> {
     let rest = "[alerts.page]\nrun = \"@DIRECTORY@/../page\"\n[properties]\noverride-reminder = \"1s\"\n";
-    let order = "[[order]]\nfirst = \"web\"\nthen = \"db\"\nlifetime = \"date gt 2020-01-01\"\n";
+    let order = "[[order]]\nfirst = \"web\"\nthen = \"db\"\n";
     with(&(service("web", "") + &service("db", "") + order + rest), |sandbox| {
         let program = sandbox.write("page", ALERT)?;
         fs::set_permissions(&program, fs::Permissions::from_mode(0o755)).map_err(|error| error.to_string())?;

@@ -115,7 +115,7 @@ pub fn many_clients() -> Result<(), String> {
         }
         let members: Vec<String> = (0..1000).map(|at| format!("r{at}")).collect();
         let clone = format!("[groups.g]\nmembers = {members:?}\n[clones.c]\nresource = \"g\"\n");
-        let many = "clone-max = 1000\nclone-node-max = 1000\n";
+        let many = "replicas = 1000\nreplicas-per-node = 1000\n";
         let large = members.iter().map(|name| format!("[resources.{name}]\nagent = \"ocf:heartbeat:Dummy\"\n"));
         let text = sandbox.cluster_file() + &large.collect::<String>() + &clone + many;
         let plan = serde_json::json!({ "text": text }).to_string();

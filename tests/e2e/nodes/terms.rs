@@ -8,7 +8,7 @@ use std::fs;
 use std::time::Duration;
 
 /// Makes the last node vote-only.
-const VOTE_ONLY: &str = "role = \"arbiter\"\n";
+const VOTE_ONLY: &str = "role = \"vote-only\"\n";
 const TWO_NODE: &str = "[quorum]\ntwo-node = true\n";
 const FAR: &str = "[nodes.far]\naddresses = [\"127.0.0.9\"]\nrole = \"remote\"\n";
 
@@ -184,7 +184,7 @@ pub fn roll_back_is_copied() -> Result<(), String> {
             "[resources.web]\nparams = {{ RUN = \"@DIRECTORY@\", V = \"{version}\" }}\n\
              start = 'while [ $V = bad ]; do [ ! -e $RUN/go ] || exit 1; sleep 0.1; done; touch $RUN/$PACELINE_NODE/run/web'\n\
              stop = 'rm -f $RUN/$PACELINE_NODE/run/web'\ncheck = 'test -e $RUN/$PACELINE_NODE/run/web'\n\
-             [clones.webs]\nresource = \"web\"\navoid = [\"gamma\"]\non-failure = \"roll-back\"\n"
+             [clones.webs]\nresource = \"web\"\navoid = [\"gamma\"]\non-roll-out-failure = \"roll-back\"\n"
         )
     };
     with(&web("good"), |sandbox| {

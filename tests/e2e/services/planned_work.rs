@@ -55,7 +55,7 @@ image          = "localhost/shop:1"
 replicas       = 3
 engine-options = ["--network=host"]
 check          = "test -e /run/ready"
-on-failure     = "roll-back"
+on-roll-out-failure = "roll-back"
 operations     = [{{ name = "start", timeout = "15s" }}]
 [resources.shop-ip]
 agent  = "address"

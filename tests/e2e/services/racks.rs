@@ -25,7 +25,7 @@ exit 0
 const RACKS: &str = "for it in on-*; do flock -sn $it true || echo $it; done | cut -c4 | tr -d '\n'";
 
 const CLONE: &str = "[resources.web]\nagent = 'ocf:test:Replica'\nparams.dir = '@DIRECTORY@/..'\n[clones.webs]\n\
-                     resource = 'web'\nclone-max = 6\nclone-node-max = 2\nglobally-unique = true\nspread = 'rack'\n\
+                     resource = 'web'\nreplicas = 6\nreplicas-per-node = 2\nglobally-unique = true\nspread = 'rack'\n\
                      min-healthy-time = '1s'\n";
 
 /// Four instances outlast the loss of a rack. After its repair, two return in turn.

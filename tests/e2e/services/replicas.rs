@@ -59,7 +59,7 @@ replicas       = 3
 address        = "10.77.0.60/24"
 engine-options = ["--network=host"]
 check          = "test -e /run/ready"
-on-failure     = "roll-back"
+on-roll-out-failure = "roll-back"
 operations     = [{{ name = "start", timeout = "8s" }}]
 "#
     )

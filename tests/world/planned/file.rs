@@ -105,9 +105,9 @@ impl PlannedFile {
         });
         let nodes: String = nodes.collect();
         let two_node = hosts.iter().filter(|host| **host < MACHINES.len()).count() == 2;
-        let roll_back = "on-failure = \"roll-back\"";
+        let roll_back = "on-roll-out-failure = \"roll-back\"";
         let of_data = perhaps(&[roll_back, "notify = true"]);
-        let limit = if *replicas < hosts.len() { format!("clone-max = {replicas}\n") } else { String::new() };
+        let limit = if *replicas < hosts.len() { format!("replicas = {replicas}\n") } else { String::new() };
         let of_app = perhaps(&[roll_back, "globally-unique = true"]) + &limit;
         let of_address = perhaps(&["after = \"apps\"", &format!("prefer.{one} = 500")]);
         let promoted =

@@ -22,7 +22,7 @@ pub(super) const MUTANTS: &[Mutant] = &[
     mutant(
         "an OCF service with a template gets no monitor from its agent's metadata",
         "crm/cib/src/file/advice.rs",
-        "!definitions.properties.peer_defaults",
+        "!definitions.properties.pacemaker_defaults",
         "resource.template.is_none()",
     ),
     mutant(

@@ -97,7 +97,7 @@ impl Overview {
         let actions: &[fn(NodeId) -> Action] = match node.state {
             NodeCondition::Online => &[Action::Standby, Action::Maintenance, Action::Fence],
             NodeCondition::Standby | NodeCondition::Maintenance => &[Action::Online, Action::Fence],
-            NodeCondition::Arbiter | NodeCondition::Leaving => &[Action::Fence],
+            NodeCondition::VoteOnly | NodeCondition::Leaving => &[Action::Fence],
             NodeCondition::Unclean => &[Action::Confirm],
             NodeCondition::Offline => &[Action::SwitchOn],
             NodeCondition::NotSeen | NodeCondition::Unknown => &[],

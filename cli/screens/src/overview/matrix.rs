@@ -105,7 +105,7 @@ impl MatrixRow {
 pub(crate) fn node_label(node: &NodeSummary) -> Label {
     let mark = match node.state {
         NodeCondition::Online => Mark::Good,
-        NodeCondition::Arbiter => Mark::Plain,
+        NodeCondition::VoteOnly => Mark::Plain,
         NodeCondition::Unclean => Mark::Unclean,
         NodeCondition::Offline => Mark::Off,
         NodeCondition::Leaving => Mark::Busy,
@@ -121,7 +121,7 @@ pub(crate) fn describe_node(node: &NodeSummary) -> String {
     match node.state {
         NodeCondition::Standby => format!("{} is in standby", node.name),
         NodeCondition::Maintenance => format!("{} is in maintenance mode", node.name),
-        NodeCondition::Arbiter => format!("{} only votes", node.name),
+        NodeCondition::VoteOnly => format!("{} only votes", node.name),
         state => format!("{} is {state}", node.name),
     }
 }

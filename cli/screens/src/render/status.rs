@@ -175,7 +175,7 @@ fn node_style(state: NodeCondition) -> Style {
         NodeCondition::Online => Style::Good,
         NodeCondition::Unclean => Style::Bad,
         NodeCondition::Offline => Style::Dim,
-        NodeCondition::Arbiter
+        NodeCondition::VoteOnly
         | NodeCondition::Standby
         | NodeCondition::Maintenance
         | NodeCondition::Leaving

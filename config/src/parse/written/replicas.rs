@@ -60,7 +60,7 @@ pub(super) fn read(fields: &Fields<'_>, report: &mut Report<'_>) -> MetaAttribut
         promoted_max: (promoted > 0).then_some(promoted.into()),
         max_unavailable: Some(fields.given_integer("max-unavailable").unwrap_or(1)),
         min_healthy_time: fields.given_duration("min-healthy-time"),
-        on_failure: fields.given_choice("on-failure").and_then(RollOutFailure::parse),
+        on_roll_out_failure: fields.given_choice("on-roll-out-failure").and_then(RollOutFailure::parse),
         spread: fields.text("spread").map(|it| it.value.to_owned()),
         ..MetaAttributes::default()
     }

@@ -94,7 +94,7 @@ pub(super) fn report_alike_instances(file: &Fields<'_>, resources: &[Resource], 
         let Some((name, _)) = file.named_tables("clones").iter().find(|(name, _)| name.value == clone.id) else {
             continue;
         };
-        let message = format!("`clone-node-max` has no effect: `{}` runs only once on each node", clone.id);
+        let message = format!("`replicas-per-node` has no effect: `{}` runs only once on each node", clone.id);
         let hint = "only OCF agents, and containers with `replicas`, can run several instances on one node";
         report.warning(name.span.clone(), message, Some(hint.to_owned()));
     }
@@ -203,12 +203,13 @@ fn read_collective(id: &str, fields: &Fields<'_>, report: &mut Report<'_>) -> Re
     Resource { id: id.to_owned(), meta: read_meta(id, fields, report), params, ..Resource::default() }
 }
 
-/// Refuses the meta attributes with which Pacemaker defines guests and their contents.
+/// Refuses the meta attributes of Pacemaker that have another form here.
 pub(super) fn report_unsupported_meta(fields: &Fields<'_>, key: &str, report: &mut Report<'_>) {
     for (name, _) in fields.supports(key).then(|| fields.pairs(key)).into_iter().flatten() {
         let hint = match name.value {
             "remote-node" => "add [nodes.NAME] with role = \"remote\" and `guest-of`",
             "container" => "relate the two resources with `after` and `with`",
+            "restart-type" => "use a mandatory order: `after`",
             _ => continue,
         };
         let message = format!("the meta attribute `{}` is not supported", name.value);
@@ -268,7 +269,10 @@ fn read_operations(id: &str, fields: &Fields<'_>, spots: &mut Positions, report:
             report,
         );
         let Some(name) = of.given_choice("name") else { continue };
-        report_unsupported_options(name, &of, report);
+        if let ("stop" | "demote", Some("ignore")) = (name, of.given_choice("on-fail")) {
+            let message = format!("a failure of `{name}` cannot be ignored: the resource could then run twice");
+            report.error(of.span_of("on-fail"), message, Some("remove `on-fail`, or use \"block\"".to_owned()));
+        }
         values::check_set_kinds(&of, &["params", "meta"], report);
         let mut options = OperationOptions::default();
         values::read_given(&of, |option| !matches!(option.name, "name" | "interval"), &mut options);
@@ -285,16 +289,4 @@ fn read_operations(id: &str, fields: &Fields<'_>, spots: &mut Positions, report:
         });
     }
     operations
-}
-
-fn report_unsupported_options(name: &str, of: &Fields<'_>, report: &mut Report<'_>) {
-    for option in super::UNSUPPORTED_OPERATION_OPTIONS {
-        if of.has(option) {
-            report.unsupported(of.span_of(option), &format!("`{option}` of operations"));
-        }
-    }
-    // A resource that failed to stop may still run. If the failure were ignored, the resource could run twice.
-    if let ("stop" | "demote", Some("ignore")) = (name, of.given_choice("on-fail")) {
-        report.unsupported(of.span_of("on-fail"), &format!("`on-fail = \"ignore\"` of `{name}`"));
-    }
 }

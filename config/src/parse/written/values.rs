@@ -1,6 +1,6 @@
 //! Converts options and free name-value pairs of a cluster file to options by their Pacemaker names.
 
-use super::super::fields::Fields;
+use super::super::fields::{Fields, is_other_name};
 use super::super::value::{Located, ParsedValue as Read};
 use crate::meta::MetaAttributes;
 use crate::option::{Opt, OptionValue, Options, SET};
@@ -33,6 +33,18 @@ pub(super) fn read_given<T: Options>(fields: &Fields<'_>, wanted: impl Fn(&Opt) 
 pub(super) fn read_meta(fields: &Fields<'_>, id: &str, report: &mut Report<'_>) -> AttributeSet<MetaAttributes> {
     let mut values = MetaAttributes::default();
     read_given(fields, |option| fields.is_meta(option), &mut values);
+    // In a clone, the options of the instances are meta attributes too.
+    let own = || fields.options().filter(|option| fields.is_meta(option) || fields.supports("resource"));
+    for (name, _) in fields.pairs("meta") {
+        if let Some(option) = own().find(|option| option.name == name.value || is_other_name(option, name.value)) {
+            let message = format!("`{}` in `meta` has an option of its own", name.value);
+            report.error(
+                name.span.clone(),
+                message,
+                Some(format!("set `{}` directly in {}", option.name, fields.subject)),
+            );
+        }
+    }
     read_pairs(fields.pairs("meta"), &mut values, report);
     AttributeSet { id: id.to_owned(), values, ..AttributeSet::default() }
 }

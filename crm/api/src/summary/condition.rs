@@ -21,7 +21,8 @@ pub enum NodeCondition {
     /// Member that can run resources.
     Online,
     /// Vote-only member.
-    Arbiter,
+    #[serde(rename = "vote-only")]
+    VoteOnly,
     /// Member in standby: runs no resources.
     Standby,
     /// Online in maintenance mode.
@@ -67,7 +68,7 @@ impl NodeCondition {
     /// All states of a node that this release knows.
     pub const ALL: [NodeCondition; 8] = [
         NodeCondition::Online,
-        NodeCondition::Arbiter,
+        NodeCondition::VoteOnly,
         NodeCondition::Standby,
         NodeCondition::Maintenance,
         NodeCondition::Leaving,
@@ -81,7 +82,7 @@ impl NodeCondition {
     pub fn as_str(self) -> &'static str {
         match self {
             NodeCondition::Online => "online",
-            NodeCondition::Arbiter => "arbiter",
+            NodeCondition::VoteOnly => "vote-only",
             NodeCondition::Standby => "standby",
             NodeCondition::Maintenance => "maintenance",
             NodeCondition::Leaving => "leaving",
@@ -97,7 +98,7 @@ impl NodeCondition {
     pub fn is_member(self) -> bool {
         match self {
             NodeCondition::Online
-            | NodeCondition::Arbiter
+            | NodeCondition::VoteOnly
             | NodeCondition::Standby
             | NodeCondition::Maintenance
             | NodeCondition::Leaving => true,

@@ -91,7 +91,7 @@ impl AgentAdvice {
         let advised = self.of(agent).map(|advice| advice.monitors.as_slice()).unwrap_or_default();
         let roles = if promotable { &[Role::Unpromoted, Role::Promoted][..] } else { &[Role::Started] };
         let missing = roles.iter().copied().filter(|role| !resource.operations.iter().any(|it| it.monitors(*role)));
-        let missing = missing.filter(|_| !definitions.properties.peer_defaults);
+        let missing = missing.filter(|_| !definitions.properties.pacemaker_defaults);
         let added = missing.filter_map(|role| {
             let general =
                 resource.operations.iter().filter(|it| it.is_recurring_monitor() && it.options.role.is_none());

@@ -204,7 +204,7 @@ impl Definitions {
     }
 
     /// Returns `true` if `node` is probed for a resource. Vote-only nodes are not probed, nor are clones with
-    /// `clone-max = 0`, nor guests for the resources of guests, nor nodes where a constraint certainly disables
+    /// `replicas = 0`, nor guests for the resources of guests, nor nodes where a constraint certainly disables
     /// resource discovery. In doubt (rules, lifetimes) a node is probed, because it may run the resource.
     #[must_use]
     pub fn is_probed(&self, resource: &ResourceId, node: &NodeId) -> bool {
@@ -221,8 +221,8 @@ impl Definitions {
         let limits = Vec::from_iter(limits.flat_map(|it| self.named_parts(it, &around).map(move |part| (it, part))));
         move |node| {
             let names = |location: &Location| match &location.preference {
-                LocationPreference::Node(score) if location.lifetime.is_none() => Some(score.node == node.as_str()),
-                _ => None,
+                LocationPreference::Node(score) => Some(score.node == node.as_str()),
+                LocationPreference::Rule(_) => None,
             };
             let exclusive = || limits.iter().filter(|(it, _)| it.discovery == Discovery::Exclusive);
             let opened = || exclusive().filter(|(it, _)| names(it) != Some(false));
@@ -243,15 +243,11 @@ impl Definitions {
     /// Returns `true` unless a resource is certainly probed on a node, whatever the results of rules are.
     pub fn may_skip_probe(&self, resource: &ResourceId, node: &NodeId) -> bool {
         let around = self.enclosing_chain(resource.base_name());
-        let is_uncertain = |it: &&Location| {
-            matches!(it.preference, LocationPreference::Rules(_))
-                || it.lifetime.is_some()
-                || !certainly_applies(&it.subject, &around)
-        };
+        let is_uncertain = |it: &&Location| it.rule().is_some() || !certainly_applies(&it.subject, &around);
         !self.is_probed(resource, node) || self.discovery_limits(&around).iter().any(is_uncertain)
     }
 
-    /// Returns `true` if constraints or `clone-max` may prevent probes of a resource on some node.
+    /// Returns `true` if constraints or `replicas` may prevent probes of a resource on some node.
     pub(crate) fn limits_probes(&self, resource: &ResourceId) -> bool {
         let around = self.enclosing_chain(resource.base_name());
         !self.discovery_limits(&around).is_empty() || !self.chain_to_clone(resource).is_empty()

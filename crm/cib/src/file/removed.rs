@@ -24,10 +24,6 @@ pub struct RemovedResources {
 }
 
 impl Cluster<'_> {
-    pub(crate) fn stops_removed_resources(self) -> bool {
-        self.config.written.properties.iter().all(|set| set.values.stop_removed_resources != Some(false))
-    }
-
     /// Returns the stopped resources that had another definition `before`, on nodes with an unmanaged service of their
     /// agent. They may control that service now, and only a new probe can show it.
     fn outdated_probes(self, before: &Config) -> Vec<(NodeId, ResourceId)> {
@@ -185,9 +181,6 @@ impl Cib {
     pub(crate) fn update_definitions(&mut self) {
         if !Arc::ptr_eq(&self.definitions, &self.config) {
             self.definitions = Definitions::new(Arc::clone(&self.config));
-        }
-        if !self.cluster().stops_removed_resources() {
-            return;
         }
         // The last file first: an older one may order its resources relative to those that the last one removed.
         for old in self.durable.removed.iter().rev() {

@@ -14,10 +14,8 @@ impl Cluster<'_> {
     pub fn is_banned(self, resource: &ResourceId, node: &NodeId) -> bool {
         let around = self.definitions.enclosing_chain(resource.base_name());
         let closed = |location: &Location| match &location.preference {
-            LocationPreference::Node(it) => {
-                it.node == node.as_str() && it.score.is_never() && location.lifetime.is_none()
-            }
-            LocationPreference::Rules(_) => false,
+            LocationPreference::Node(it) => it.node == node.as_str() && it.score.is_never(),
+            LocationPreference::Rule(_) => false,
         };
         let locations = &self.config.written.constraints.locations;
         let bans = &self.overrides.bans;
@@ -57,13 +55,6 @@ impl Cluster<'_> {
             None => self.config.nodes.get(node).is_some_and(|node| node.maintenance),
         };
         of_node || self.config.properties.maintenance_mode
-    }
-
-    /// Returns `true` if the cluster certainly stops resources on this node that are no longer configured.
-    #[must_use]
-    pub(crate) fn stops_removed(self, node: &NodeId) -> bool {
-        let mut sets = self.config.written.properties.iter();
-        !self.is_in_maintenance(node) && sets.all(|set| set.values.stop_removed_resources != Some(false))
     }
 
     /// Returns `true` if `on-fail = "ignore"` is set for this operation, directly, by a template or by the operation

@@ -64,7 +64,7 @@ impl Cluster<'_> {
         // Resources that are no longer configured are stopped before the node leaves.
         let removed = |id: &ResourceId| !self.definitions.resources.contains_key(id.base_name());
         let runs = |history: &History| !matches!(history.activity(), Activity::Inactive | Activity::Unknown);
-        if self.stops_removed(name) && node.resources.iter().any(|(id, history)| removed(id) && runs(history)) {
+        if !self.is_in_maintenance(name) && node.resources.iter().any(|(id, history)| removed(id) && runs(history)) {
             return false;
         }
         let mut managed =

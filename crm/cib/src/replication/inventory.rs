@@ -49,7 +49,7 @@ pub(crate) fn add(
     let is_renamed = cib.durable.service_names.service_of(&resource) != *service;
     let is_unknown = is_renamed || !cib.definitions.resources.contains_key(resource.base_name());
     let is_full = cib.cluster().unknown_services(node).count() >= MAX_UNKNOWN;
-    if is_unknown && (is_full || !cib.cluster().stops_removed_resources()) {
+    if is_unknown && is_full {
         return false;
     }
     if is_renamed {

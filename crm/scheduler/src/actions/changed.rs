@@ -99,7 +99,7 @@ fn compare_recurring(
         false
     } else if !configured() {
         // When the resource stops, its monitors end without a cancellation.
-        if facts.options.stop_removed_actions && plan.assignment.node(resource).is_some() {
+        if plan.assignment.node(resource).is_some() {
             let cancel = recurring::cancel_monitor(plan, resource, node, interval_ms, Reason::NotConfigured);
             plan.graph.relate(
                 RelationPoint::Task(resource, Task::Stop),
@@ -107,7 +107,7 @@ fn compare_recurring(
                 Terms::ORDERED | Terms::UNLESS_MIGRATING,
             );
         }
-        facts.options.stop_removed_actions
+        true
     } else if digest::compare(facts, resource, node, operation).is_changed() {
         let monitor = plan.add_recurring_action(resource, Task::Monitor, node, interval_ms, false);
         plan.graph[monitor].reschedule = true;

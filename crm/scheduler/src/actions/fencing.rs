@@ -41,24 +41,12 @@ fn fencing_action(facts: &Facts<'_>) -> FencingAction {
     facts.options.fencing_action
 }
 
-/// Orders the fencing of several nodes: one at a time unless concurrent fencing is enabled, the DC last.
+/// Orders the fencing of the DC after that of all other nodes.
 fn order_fencing(plan: &mut Plan<'_, '_>) {
     let facts = plan.facts;
-    let fenced = |node: &NodeIx| plan.fence[node.at()];
-    let coordinator = recorded_dc(facts);
-    let (dc, others): (Vec<NodeIx>, Vec<NodeIx>) =
-        facts.all_nodes().filter(|node| fenced(node).is_some()).partition(|&node| Some(node) == coordinator);
-    let others: Vec<ActionIx> = others.iter().filter_map(fenced).collect();
-    let dc: Option<ActionIx> = dc.first().and_then(fenced);
-    if facts.options.concurrent_fencing {
-        for (other, dc) in others.iter().filter_map(|&other| dc.map(|dc| (other, dc))) {
-            plan.graph.relate_actions(other, dc, Terms::ORDERED);
-        }
-    } else {
-        let row: Vec<ActionIx> = others.into_iter().chain(dc).collect();
-        for pair in row.windows(2) {
-            plan.graph.relate_actions(pair[0], pair[1], Terms::ORDERED);
-        }
+    let Some(dc) = recorded_dc(facts).and_then(|node| plan.fence[node.at()]) else { return };
+    for &other in plan.fence.iter().flatten().filter(|&&other| other != dc) {
+        plan.graph.relate_actions(other, dc, Terms::ORDERED);
     }
 }
 

@@ -1,7 +1,7 @@
-//! Histories to delete: of removed resources, after a change of the agent, and at the end of a shutdown lock.
+//! Histories to delete: of removed resources, and after a change of the agent.
 
 use super::Plan;
-use crate::graph::{ActionKey, Carrier, RelationPoint, Task, Terms};
+use crate::graph::{ActionKey, RelationPoint, Task, Terms};
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::Reason;
 
@@ -11,18 +11,13 @@ pub(crate) fn plan(plan: &mut Plan<'_, '_>) {
     for resource in facts.all_resources().filter(|&resource| facts[resource].is_primitive()) {
         for (node, because) in &facts[resource].forget {
             let node = *node;
-            // The node of an ended lock may be offline, so the cluster deletes its own copy of the history.
-            let by_cluster = matches!(because, Reason::LockExpired | Reason::LockVoid);
-            if !by_cluster && !can_forget(plan, resource, node) {
+            if !can_forget(plan, resource, node) {
                 continue;
             }
             let forget = plan.add_action(resource, Task::Forget, node, true);
             plan.graph[forget].because.push(because.clone());
             let probe = plan.graph.find(ActionKey::on_node(resource, Task::Monitor, node));
-            if by_cluster {
-                plan.graph[forget].carrier = Carrier::Cluster;
-                plan.graph[forget].possible = true;
-            } else if let Some(probe) = probe.filter(|_| is_probed_again(plan, resource, node)) {
+            if let Some(probe) = probe.filter(|_| is_probed_again(plan, resource, node)) {
                 if let Some(stop) = plan.graph.find(ActionKey::on_node(resource, Task::Stop, node)) {
                     plan.graph.relate_actions(stop, forget, Terms::ORDERED | Terms::THEN_WANTS_DONE);
                 }

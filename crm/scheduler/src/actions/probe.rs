@@ -26,9 +26,6 @@ pub(crate) struct ProbeLimits {
 
 /// Adds the probes of all resources, on the nodes where their state is unknown.
 pub(crate) fn plan(plan: &mut Plan<'_, '_>) {
-    if !plan.facts.options.startup_probes {
-        return;
-    }
     // With hundreds of nodes, most pairs of a node and a primitive are excluded.
     let limit = |top| plan.probe_limits.exclusive.get(&top).filter(|_| plan.facts[top].is_primitive()).cloned();
     let tops = Vec::from_iter(plan.facts.tops.iter().map(|&top| (top, limit(top))));
@@ -50,7 +47,7 @@ pub(crate) fn plan(plan: &mut Plan<'_, '_>) {
     }
 }
 
-/// Returns `true` if a primitive that may run on a node is not probed there yet. Neither constraints nor `clone-max`
+/// Returns `true` if a primitive that may run on a node is not probed there yet. Neither constraints nor `replicas`
 /// prevent this probe. A removed resource that counts as running needs none, because it is stopped.
 fn is_probe_due(plan: &Plan<'_, '_>, resource: ResourceIx, node: NodeIx) -> bool {
     let (facts, here) = (plan.facts, &plan.facts[resource]);
@@ -327,8 +324,7 @@ impl<'d> Dependents<'d> {
 fn list_dependents(facts: &Facts<'_>, constraints: &Constraints) -> Vec<Vec<Dependent>> {
     let mut then: Vec<Vec<Dependent>> = vec![Vec::new(); facts.resources.len()];
     for order in &constraints.orders {
-        let restarts = order.kind == OrderKind::Optional && facts.follows_restarts(order.then);
-        if (order.kind == OrderKind::Mandatory || restarts)
+        if order.kind == OrderKind::Mandatory
             && order.symmetry == OrderSymmetry::Symmetric
             && order.enough.is_none()
             && order.first_task == Task::Start

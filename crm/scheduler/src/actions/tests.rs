@@ -90,7 +90,7 @@ impl World {
     }
 
     fn leaving(mut self, node: &str) -> World {
-        self.situation.status.iter_mut().filter(|it| it.name == node).for_each(|it| it.shutdown = Some(1_000_000_000));
+        self.situation.status.iter_mut().filter(|it| it.name == node).for_each(|it| it.shutdown = true);
         self
     }
 

@@ -25,7 +25,6 @@ impl Draft<'_> {
         for resource in self.facts.all_resources().filter(|&resource| self.facts[resource].is_primitive()) {
             self.keep_unmanaged(resource);
             self.add_stickiness(resource);
-            self.apply_lock(resource);
         }
         self.apply_failures();
         self.apply_exclusive_discovery();
@@ -56,8 +55,7 @@ impl Draft<'_> {
                 self.note_cause(|| ScoreCause::Ban(reason.clone()));
                 self.add_reason(resource, reason.clone());
             }
-            let runs = || self.facts.any_part(resource, &|part| !self.facts[part].on.is_empty());
-            if self.facts[resource].removed && (self.facts.options.stop_removed_resources || !runs()) {
+            if self.facts[resource].removed {
                 self.forbid_all_nodes(resource);
                 self.note_cause(|| ScoreCause::Removed);
             }
@@ -183,16 +181,6 @@ impl Draft<'_> {
         let threshold = self.facts[resource].meta.migration_threshold.unwrap_or(i64::from(MANDATORY));
         let failures = self.facts.failures.get(resource, node).map_or(0, |it| it.count.min(it.relevant));
         threshold != 0 && failures > 0 && failures >= threshold && !self.facts.is_withheld(resource, node)
-    }
-
-    /// Restricts a resource that is locked to a cleanly stopped node to that node.
-    fn apply_lock(&mut self, resource: ResourceIx) {
-        let Some(lock) = self.facts[resource].lock else { return };
-        for node in self.facts.all_nodes().filter(|&node| node != lock) {
-            self.add_score(resource, node, NEVER);
-        }
-        self.note_cause(|| ScoreCause::Lock(lock));
-        self.add_reason(resource, Reason::Locked(self.facts[lock].name.clone()));
     }
 }
 

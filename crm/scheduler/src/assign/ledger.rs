@@ -22,8 +22,6 @@ pub enum ScoreCause {
     Failures(i64, i64),
     /// Ban with its reason, usually a recorded failure.
     Ban(Reason),
-    /// Lock to a cleanly stopped node that is expected back.
-    Lock(NodeIx),
     /// Missing ticket, by the index of its constraint in [`crate::constraint::Constraints::tickets`].
     Ticket(usize),
     /// Exclusive discovery: no location constraint names the node.

@@ -97,9 +97,8 @@ impl Draft<'_> {
     /// is not fenced without quorum, and no promotion waits for that fencing.
     fn stays_promoted(&self, instance: ResourceIx) -> bool {
         let (facts, options) = (self.facts, &self.facts.options);
-        let may_fence = options.quorate || options.no_quorum_policy == NoQuorumPolicy::Ignore;
         let is_unreachable = |it: &Resource<'_>| {
-            !may_fence && it.meta.requires < Requires::Fencing && it.on.iter().any(|&node| facts[node].unclean)
+            !options.quorate && it.meta.requires < Requires::Fencing && it.on.iter().any(|&node| facts[node].unclean)
         };
         let stays = |&part: &ResourceIx| {
             self.role[part.at()] == Role::Promoted && (!self.managed[part.at()] || is_unreachable(&facts[part]))

@@ -51,7 +51,6 @@ impl World {
             role,
             discovery: Discovery::Always,
             preference: LocationPreference::Node(LocationScore { node: node.into(), score: Score::new(score) }),
-            lifetime: None,
         });
         self
     }

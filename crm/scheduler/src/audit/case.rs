@@ -391,7 +391,6 @@ fn action_verb(action: &ScheduledAction) -> StepVerb {
         ScheduledOperation::Notify(..) => StepVerb::Notify,
         ScheduledOperation::CancelMonitor => StepVerb::Cancel,
         ScheduledOperation::Forget
-        | ScheduledOperation::DropHistory
         | ScheduledOperation::ClearFailures
         | ScheduledOperation::Shutdown
         | ScheduledOperation::Fence(_)

@@ -3,7 +3,6 @@
 use super::case::{Case, Fence};
 use super::violation::{AuditRule, Violation};
 use crate::situation::{LossPolicy, OperationStatus};
-use config::NoQuorumPolicy;
 
 pub(super) fn check(case: &Case<'_>, found: &mut Vec<Violation>) {
     for fence in &case.fences {
@@ -12,7 +11,7 @@ pub(super) fn check(case: &Case<'_>, found: &mut Vec<Violation>) {
             found.push(case.fence_violation(AuditRule::Fencing, fence, "is planned although fencing is disabled"));
         }
         let ours = node.status.is_some_and(|status| status.presence.is_member());
-        if !case.situation.quorate && case.options.policy != NoQuorumPolicy::Ignore && !ours {
+        if !case.situation.quorate && !ours {
             found.push(case.fence_violation(
                 AuditRule::Fencing,
                 fence,
@@ -29,16 +28,7 @@ pub(super) fn check(case: &Case<'_>, found: &mut Vec<Violation>) {
 /// Returns `true` if the situation gives any reason to fence the node. Whether the reason is sufficient is not checked.
 fn has_fencing_reason(case: &Case<'_>, fence: &Fence) -> bool {
     let node = &case.nodes[fence.node];
-    !(node.present || node.leaving)
-        || node.terminate
-        || must_fence_itself(case)
-        || has_failure(case, fence.node)
-        || ticket_lost(case)
-}
-
-/// Returns `true` if this partition has no quorum and its policy is to fence itself.
-fn must_fence_itself(case: &Case<'_>) -> bool {
-    !case.situation.quorate && case.options.policy == NoQuorumPolicy::Fence
+    !(node.present || node.leaving) || node.terminate || has_failure(case, fence.node) || ticket_lost(case)
 }
 
 /// Returns `true` if an operation on the node failed or has no result yet.

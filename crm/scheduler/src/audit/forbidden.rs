@@ -77,14 +77,12 @@ impl<'c, 'a> Bans<'c, 'a> {
         let count = case.subjects.primitives.len();
         let attributes = (0..case.nodes.len()).map(|_| OnceCell::new()).collect();
         let mut bans = Bans { case, by_primitive: vec![Vec::new(); count], attributes };
-        let context = RuleContext { now_ms: case.situation.now_ms, ..RuleContext::default() };
         for constraint in &case.situation.configuration.constraints.locations {
             let forbids = match &constraint.preference {
                 LocationPreference::Node(wanted) => wanted.score.is_never(),
-                LocationPreference::Rules(_) => true,
+                LocationPreference::Rule(_) => true,
             };
-            let counts = constraint.lifetime.as_ref().is_none_or(|rule| rule::holds(rule, &context));
-            if counts && (forbids || constraint.discovery == Discovery::Exclusive) {
+            if forbids || constraint.discovery == Discovery::Exclusive {
                 bans.add_constraint(constraint, scope);
             }
         }
@@ -149,7 +147,7 @@ impl<'c, 'a> Bans<'c, 'a> {
         let node = self.case.nodes[step.node].name;
         match &ban.constraint.preference {
             LocationPreference::Node(wanted) => wanted.node.eq_ignore_ascii_case(node),
-            LocationPreference::Rules(rules) => rules.iter().any(|rule| self.rule_matches(rule, ban, step)),
+            LocationPreference::Rule(rule) => self.rule_matches(rule, ban, step),
         }
     }
 
@@ -160,11 +158,11 @@ impl<'c, 'a> Bans<'c, 'a> {
                     && applies_to_step(ban.role, step)
                     && wanted.node.eq_ignore_ascii_case(self.case.nodes[step.node].name)
             }
-            LocationPreference::Rules(rules) => rules.iter().any(|rule| {
-                applies_to_step(rule.role.or(ban.role), step)
+            LocationPreference::Rule(rule) => {
+                applies_to_step(ban.role, step)
                     && self.rule_matches(rule, ban, step)
                     && self.rule_score(rule, ban, step).is_never()
-            }),
+            }
         }
     }
 

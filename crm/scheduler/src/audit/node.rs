@@ -95,7 +95,7 @@ impl<'a> Node<'a> {
         }
         self.standby = setting::parse_boolean(standby) == Some(true);
         self.maintenance = setting::parse_boolean(maintenance) == Some(true);
-        (self.leaving, self.terminate) = (status.shutdown.is_some(), status.terminate);
+        (self.leaving, self.terminate) = (status.shutdown, status.terminate);
         self.present = status.presence == Presence::Online && !(self.terminate && options.fencing);
         self.joining = status.presence.is_member() && !self.present;
         self.gone =

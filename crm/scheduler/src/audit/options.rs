@@ -15,8 +15,6 @@ pub(super) struct AuditOptions {
     pub(super) policy: NoQuorumPolicy,
     /// `true` if the whole cluster is in maintenance mode.
     pub(super) maintenance: bool,
-    /// `true` if resources are managed by default.
-    pub(super) managed: bool,
     /// `true` if all resources must be stopped.
     pub(super) stop_all: bool,
 }
@@ -28,15 +26,11 @@ impl AuditOptions {
         let sets = setting::active_sets(&situation.configuration.properties, &context);
         sets.into_iter().for_each(|set| configured.fill(&set.values));
         let properties = Properties::from(&configured);
-        // If fencing is disabled, or the cluster never had quorum, resources are stopped instead.
-        let fences = properties.fencing_enabled && !situation.never_quorate;
-        let policy = Some(properties.no_quorum_policy).filter(|policy| *policy != NoQuorumPolicy::Fence || fences);
         AuditOptions {
             fencing: properties.fencing_enabled,
             startup_fencing: properties.startup_fencing,
-            policy: policy.unwrap_or(NoQuorumPolicy::Stop),
+            policy: properties.no_quorum_policy,
             maintenance: properties.maintenance_mode,
-            managed: properties.managed_by_default,
             stop_all: properties.stop_all_resources,
         }
     }

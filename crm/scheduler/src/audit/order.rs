@@ -8,7 +8,6 @@ use super::scope::ConstraintNames;
 use super::violation::{AuditRule, Violation};
 use crate::graph::Carrier;
 use crate::role::Role;
-use crate::rule::{self, RuleContext};
 use crate::situation::{OrderAction, OrderConstraint, OrderKind, ResourceSet};
 use std::collections::BTreeSet;
 
@@ -24,16 +23,11 @@ pub(super) fn check(
         return;
     }
     // If order constraints form a cycle, some cannot be kept. The configuration determines which ones are dropped.
-    let dropped = case.situation.configuration.dropped_orders(|order| is_active(case, order));
+    let dropped = case.situation.configuration.dropped_orders();
     if !dropped.is_empty() {
         found.truncate(from);
         check_kept_orders(case, scope, before, &dropped.iter().map(|it| it.order).collect(), found);
     }
-}
-
-fn is_active(case: &Case<'_>, order: &OrderConstraint) -> bool {
-    let context = RuleContext { now_ms: case.situation.now_ms, ..RuleContext::default() };
-    order.lifetime.as_ref().is_none_or(|rule| rule::holds(rule, &context))
 }
 
 /// Checks all orders except the dropped ones.
@@ -47,7 +41,7 @@ fn check_kept_orders(
     let mut pairs = OrderCheck { case, scope, before, is_optional: false, found };
     pairs.check_groups();
     let orders = case.situation.configuration.constraints.orders.iter().enumerate();
-    for (_, order) in orders.filter(|(at, order)| !dropped.contains(at) && is_active(case, order)) {
+    for (_, order) in orders.filter(|(at, _)| !dropped.contains(at)) {
         pairs.check_constraint(order);
     }
 }

@@ -9,7 +9,7 @@ use crate::role::Role;
 use config::NoQuorumPolicy;
 
 pub(super) fn check(case: &Case<'_>, found: &mut Vec<Violation>) {
-    if case.situation.quorate || case.options.policy == NoQuorumPolicy::Ignore {
+    if case.situation.quorate {
         return;
     }
     for step in case.steps.iter().flatten().filter(|step| step.carrier == Carrier::Agent) {
@@ -29,7 +29,7 @@ pub(super) fn check(case: &Case<'_>, found: &mut Vec<Violation>) {
             }),
             // Promotable instances continue unpromoted.
             NoQuorumPolicy::Demote => !promotes && case.is_promotable(step.subject),
-            _ => false,
+            NoQuorumPolicy::Stop => false,
         };
         if !allowed {
             found.push(case.step_violation(AuditRule::Quorum, step, "is planned without quorum"));

@@ -19,14 +19,14 @@ const NAMED_LIKE_A_NODE: &str = "[resources.db]\nagent = \"ocf:test:Dummy\"\npre
 const DB_THEN_A: &str = "[[order]]\nfirst = \"db\"\nthen = \"a\"\n";
 const PAIR: &str = "[resources.db]\nagent = \"ocf:test:Dummy\"\n[resources.web]\nagent = \"ocf:test:Dummy\"\n\
                     [groups.pair]\nmembers = [\"db\", \"web\"]\n";
-const CLONE: &str = "[resources.p]\nagent = \"ocf:test:Dummy\"\n[clones.ps]\nresource = \"p\"\nclone-max = 2\n";
+const CLONE: &str = "[resources.p]\nagent = \"ocf:test:Dummy\"\n[clones.ps]\nresource = \"p\"\nreplicas = 2\n";
 const PROMOTABLE: &str =
     "[resources.p]\nagent = \"ocf:test:Stateful\"\n[clones.ps]\nresource = \"p\"\npromotable = true\n";
 const LIVE: &str = "[resources.vm]\nagent = \"ocf:test:Dummy\"\nallow-migrate = true\nprefer = { a = 50 }\n";
 const LIVE_TWO: &str = "[resources.web]\nagent = \"ocf:test:Dummy\"\nallow-migrate = true\nprefer = { a = 50 }\n\
                         [resources.db]\nagent = \"ocf:test:Dummy\"\nprefer = { b = 50 }\n";
 const LIVE_CLONE: &str = "[resources.p]\nagent = \"ocf:test:Dummy\"\nallow-migrate = true\n\
-                          [clones.ps]\nresource = \"p\"\nglobally-unique = true\nclone-max = 2\n";
+                          [clones.ps]\nresource = \"p\"\nglobally-unique = true\nreplicas = 2\n";
 
 /// Situation and a schedule for it.
 struct World {

@@ -5,15 +5,12 @@ use super::scope::ConstraintNames;
 use super::violation::{AuditRule, Violation};
 use crate::graph::Carrier;
 use crate::role::Role;
-use crate::rule::{self, RuleContext};
 use crate::situation::Colocation;
 
 pub(super) fn check(case: &Case<'_>, scope: &ConstraintNames<'_>, found: &mut Vec<Violation>) {
     check_groups(case, found);
-    let context = RuleContext { now_ms: case.situation.now_ms, ..RuleContext::default() };
     for it in &case.situation.configuration.constraints.colocations {
-        let counts = it.lifetime.as_ref().is_none_or(|rule| rule::holds(rule, &context));
-        if counts && it.sets.is_empty() && (it.score.is_mandatory() || it.score.is_never()) {
+        if it.sets.is_empty() && (it.score.is_mandatory() || it.score.is_never()) {
             check_colocation(case, scope, it, found);
         }
     }

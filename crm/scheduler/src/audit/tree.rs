@@ -5,7 +5,7 @@ use super::setting;
 use crate::role::Role;
 use crate::rule::RuleContext;
 use crate::situation::{AttributeSet, Resource, ResourceKind, Situation};
-use config::{AgentRef, MetaAttributes, MultipleActive, NoQuorumPolicy, OnFail, Options as _, Requires};
+use config::{AgentRef, MetaAttributes, MultipleActive, OnFail, Options as _, Requires};
 
 /// Way in which the instances of a primitive are identified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -65,7 +65,7 @@ impl EffectiveMeta {
 
     /// Returns `true` if the cluster manages the resource.
     pub(super) fn is_managed(&self, options: &AuditOptions) -> bool {
-        !options.maintenance && self.0.maintenance != Some(true) && self.0.managed.unwrap_or(options.managed)
+        !options.maintenance && self.0.maintenance != Some(true) && self.0.managed != Some(false)
     }
 
     /// Returns `true` if the cluster does nothing when the resource is active on too many nodes.
@@ -90,7 +90,6 @@ impl EffectiveMeta {
             Some(Requires::Unfencing) => StartCondition::Quorum,
             None if agent.is_some_and(AgentRef::is_fencing) => StartCondition::Quorum,
             None if options.fencing => StartCondition::Fencing,
-            None if options.policy == NoQuorumPolicy::Ignore => StartCondition::Nothing,
             None => StartCondition::Quorum,
         }
     }

@@ -5,7 +5,6 @@ use super::history::ActivityState;
 use super::tree::StartCondition;
 use super::violation::{AuditRule, Violation};
 use crate::graph::Carrier;
-use config::NoQuorumPolicy;
 
 pub(super) fn check(case: &Case<'_>, found: &mut Vec<Violation>) {
     let left = unfenced_members(case);
@@ -29,8 +28,7 @@ fn unfenced_members(case: &Case<'_>) -> Vec<usize> {
     let device = |it: &super::tree::Primitive<'_>| it.agent.is_some_and(config::AgentRef::is_fencing);
     let devices = !case.situation.configuration.fence_devices.is_empty() || case.subjects.primitives.iter().any(device);
     // Without quorum no node may be fenced. The rule `quorum` checks starts in that case.
-    let may = case.situation.quorate || case.options.policy == NoQuorumPolicy::Ignore;
-    if !case.options.fencing || !devices || !may {
+    if !case.options.fencing || !devices || !case.situation.quorate {
         return Vec::new();
     }
     let unclean = |at: &usize| {

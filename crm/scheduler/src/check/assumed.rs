@@ -68,15 +68,10 @@ fn with_assumptions(started: &Situation, requested: bool) -> Situation {
     let known_names = attribute_names(started);
     let mut configuration = Configuration::clone(&situation.configuration);
     for location in &mut configuration.constraints.locations {
-        let LocationPreference::Rules(rules) = &mut location.preference else { continue };
-        for rule in rules {
-            let keeps_away = match &rule.score {
-                RuleScore::Score(score) => *score < Score::ZERO,
-                RuleScore::Attribute(_) => false,
-            };
-            if keeps_away || requested {
-                assume_conditions(&mut rule.rule, &known_names, !keeps_away);
-            }
+        let LocationPreference::Rule(rule) = &mut location.preference else { continue };
+        let keeps_away = matches!(rule.score, RuleScore::Score(score) if score < Score::ZERO);
+        if keeps_away || requested {
+            assume_conditions(&mut rule.rule, &known_names, !keeps_away);
         }
     }
     situation.configuration = Arc::new(configuration);

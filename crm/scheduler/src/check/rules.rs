@@ -3,9 +3,7 @@
 
 use crate::reason::describe_constraint;
 use crate::rule::date;
-use crate::situation::{
-    Combine, Comparison, Condition, DateTest, LocationPreference, LocationSubject, Rule, Situation, ValueSource,
-};
+use crate::situation::{Combine, Comparison, Condition, DateTest, LocationSubject, Rule, Situation, ValueSource};
 use crate::word;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,14 +20,9 @@ pub(super) fn find_unmatchable_rules(started: &Situation, found: &mut Vec<String
                 describe_constraint("location constraint", &location.id)
             ));
         }
-        let LocationPreference::Rules(rules) = &location.preference else { continue };
-        for rule in rules {
-            if let Some(why) = rule_problem(&rule.rule, started.now_ms) {
-                found.push(format!(
-                    "the rule of {} can never match: {why}",
-                    describe_constraint("location constraint", &location.id)
-                ));
-            }
+        if let Some(why) = location.rule().and_then(|rule| rule_problem(rule, started.now_ms)) {
+            let constraint = describe_constraint("location constraint", &location.id);
+            found.push(format!("the rule of {constraint} can never match: {why}"));
         }
     }
     for (set, rule) in configuration.set_rules() {

@@ -12,8 +12,7 @@ use std::collections::BTreeSet;
 /// Resolves all configured colocations, and adds those implied by groups.
 pub(crate) fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
     let mut found = Vec::new();
-    let all = facts.situation.configuration.constraints.colocations.iter();
-    for written in all.filter(|written| super::is_active(facts, written.lifetime.as_ref())) {
+    for written in &facts.situation.configuration.constraints.colocations {
         if written.sets.is_empty() {
             resolve_pair(facts, written, &mut found);
         } else {
@@ -143,10 +142,7 @@ fn add_within_set(
     for (at, &member) in part.members.iter().enumerate() {
         let followed = if score > Score::ZERO { at.saturating_sub(1)..at } else { 0..at };
         for &earlier in &part.members[followed] {
-            // With `listed`, each member follows the next one, not the previous one.
-            let turned = part.set.listed && score > Score::ZERO;
-            let (dependent, primary) = if turned { (earlier, member) } else { (member, earlier) };
-            add_colocation(facts, written, &part.set.id, score, dependent, primary, found);
+            add_colocation(facts, written, &part.set.id, score, member, earlier, found);
         }
     }
 }

@@ -15,8 +15,7 @@ use std::collections::BTreeMap;
 pub(crate) fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
     let nodes = facts.all_nodes().map(|node| (facts[node].name.to_ascii_lowercase(), node)).collect();
     let mut resolver = LocationResolver { facts, nodes, found: &mut constraints.locations };
-    let all = facts.situation.configuration.constraints.locations.iter();
-    for written in all.filter(|written| super::is_active(facts, written.lifetime.as_ref())) {
+    for written in &facts.situation.configuration.constraints.locations {
         resolver.resolve_constraint(written);
     }
 }
@@ -82,11 +81,8 @@ impl LocationResolver<'_, '_> {
                 let Some(&node) = self.nodes.get(&preference.node.to_ascii_lowercase()) else { return };
                 self.add_location(written, resource, role, vec![(node, preference.score)]);
             }
-            LocationPreference::Rules(rules) => {
-                for rule in rules {
-                    let nodes = self.node_scores(rule, resource, captures);
-                    self.add_location(written, resource, rule.role.or(role), nodes);
-                }
+            LocationPreference::Rule(rule) => {
+                self.add_location(written, resource, role, self.node_scores(rule, resource, captures));
             }
         }
     }

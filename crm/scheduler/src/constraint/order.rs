@@ -12,8 +12,7 @@ use std::collections::BTreeSet;
 pub(crate) fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
     resolve_except(facts, &BTreeSet::new(), constraints);
     if circle::may_have_cycle(facts, constraints) {
-        let in_force = |order: &situation::OrderConstraint| super::is_active(facts, order.lifetime.as_ref());
-        let dropped = facts.situation.configuration.dropped_orders(in_force);
+        let dropped = facts.situation.configuration.dropped_orders();
         if !dropped.is_empty() {
             constraints.orders.clear();
             constraints.gatherings.clear();
@@ -24,11 +23,10 @@ pub(crate) fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
     mirror::relax_mirrored_stops(facts, &mut constraints.orders);
 }
 
-/// Resolves all active orders except those in `dropped`, which contains indexes in the configuration.
+/// Resolves all orders except those in `dropped`, which contains indexes in the configuration.
 fn resolve_except(facts: &Facts<'_>, dropped: &BTreeSet<usize>, constraints: &mut Constraints) {
     let all = facts.situation.configuration.constraints.orders.iter().enumerate();
-    let kept = all.filter(|(at, _)| !dropped.contains(at)).map(|(_, written)| written);
-    for written in kept.filter(|written| super::is_active(facts, written.lifetime.as_ref())) {
+    for (_, written) in all.filter(|(at, _)| !dropped.contains(at)) {
         let mut one = OrderResolver { facts, written, constraints };
         if written.sets.is_empty() {
             one.resolve_pair();

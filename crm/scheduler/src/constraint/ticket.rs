@@ -8,8 +8,7 @@ use crate::situation::{LossPolicy, TicketConstraint};
 
 /// Resolves all configured ticket constraints.
 pub(crate) fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
-    let all = facts.situation.configuration.constraints.tickets.iter();
-    for written in all.filter(|written| super::is_active(facts, written.lifetime.as_ref())) {
+    for written in &facts.situation.configuration.constraints.tickets {
         if written.sets.is_empty() {
             for resource in name::resources(facts, &written.resource) {
                 add_ticket_rule(facts, written, resource, written.role, constraints);

@@ -4,7 +4,6 @@ use super::{Explainer, Obstacle, Remedy};
 use crate::assign::ledger::{ScoreCause, ScoreChange};
 use crate::assign::score::NEVER;
 use crate::facts::meta::Requires;
-use crate::facts::options::NoQuorumPolicy;
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::{NodeTrouble, Reason};
 use crate::role::Role;
@@ -282,10 +281,7 @@ impl Explainer<'_, '_> {
 
     /// Returns `true` if missing quorum prevents the start of the resource.
     pub(super) fn lacks_quorum(&self, resource: ResourceIx) -> bool {
-        let options = &self.facts.options;
-        let stops =
-            matches!(options.no_quorum_policy, NoQuorumPolicy::Stop | NoQuorumPolicy::Freeze | NoQuorumPolicy::Demote);
-        !options.quorate && stops && self.facts[resource].meta.requires >= Requires::Quorum
+        !self.facts.options.quorate && self.facts[resource].meta.requires >= Requires::Quorum
     }
 
     /// Returns the reason why no resource can run on a node, if any.

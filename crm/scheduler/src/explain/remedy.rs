@@ -149,9 +149,9 @@ impl Explainer<'_, '_> {
                     .filter_map(|it| self.facts[it].agent.as_deref())
                     .all(config::AgentRef::knows_instances);
                 Some(self.edit_cluster_file(if may_share {
-                    "`clone-max` or `clone-node-max` is higher"
+                    "`replicas` or `replicas-per-node` is higher"
                 } else {
-                    "`clone-max` and the number of nodes suffice: each node runs one instance"
+                    "`replicas` and the number of nodes suffice: each node runs one instance"
                 }))
             }
             _ => None,
@@ -166,7 +166,6 @@ impl Explainer<'_, '_> {
                 None => "until its failures are cleaned up".to_string(),
             }),
             ScoreCause::Ban(_) => Some("until its failures are cleaned up".to_string()),
-            ScoreCause::Lock(node) => Some(format!("until {} returns", self.node_name(*node))),
             ScoreCause::Ticket(at) => {
                 let rule = &self.constraints.tickets[*at];
                 let held = self.facts.tickets.get(&rule.ticket).is_some_and(|ticket| ticket.granted);

@@ -45,13 +45,13 @@ const PARTNERS: &str = r#"
 agent = "ocf:pacemaker:Dummy"
 [clones.disks]
 resource = "disk"
-clone-max = 1
+replicas = 1
 prefer = { a = 100 }
 [resources.db]
 agent = "ocf:pacemaker:Dummy"
 [clones.dbs]
 resource = "db"
-clone-max = 1
+replicas = 1
 interleave = true
 prefer = { b = 100 }
 after = "disks"

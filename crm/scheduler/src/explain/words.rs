@@ -47,9 +47,6 @@ impl Explainer<'_, '_> {
                 self.describe_failures(entry.resource, entry.node, *count, *threshold)
             }
             ScoreCause::Ban(reason) => reason.to_string(),
-            ScoreCause::Lock(lock) => {
-                format!("it waits for {}, which was shut down (`shutdown-lock`)", self.node_name(*lock))
-            }
             ScoreCause::Ticket(at) => self.describe_ticket(*at),
             ScoreCause::NotOpened => "its constraints allow only other nodes (`discovery = \"exclusive\"`)".to_string(),
             ScoreCause::TargetRole => "it is disabled (`target-role`)".to_string(),

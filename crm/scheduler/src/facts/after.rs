@@ -78,7 +78,7 @@ impl<'a> Facts<'a> {
                 it.known_on.push(node);
                 return false;
             }
-            ScheduledOperation::Forget | ScheduledOperation::DropHistory => {
+            ScheduledOperation::Forget => {
                 it.leave(node);
                 it.forget.retain(|(on, _)| *on != node);
                 it.bans.retain(|(on, _)| *on != node);

@@ -7,7 +7,6 @@
 
 mod effect;
 mod expiry;
-mod lock;
 mod migration;
 pub(crate) mod outcome;
 mod owner;
@@ -43,7 +42,6 @@ pub(super) fn apply(facts: &mut Facts<'_>) {
         effect::assume_active(facts, resource, node);
     }
     removed::keep_healthy_instances(facts);
-    lock::update_locks(facts);
     update_failure_counts(facts);
     expiry::clear_outdated_counts(facts);
     mark_stale_histories(facts);
@@ -70,16 +68,13 @@ impl DeferredResults {
         history: &'a ResourceHistory,
     ) {
         let Some(resource) = owners.find_or_create(facts, (node, position), history) else { return };
-        lock::read_lock(facts, resource, node, history);
         if history.unconfirmed {
             facts.resources[resource.at()].unconfirmed_on.push(node);
         }
         if history.keeps_stickiness {
             facts.resources[resource.at()].restarts_on = Some(node);
         }
-        // Without fencing, nothing counts as running on an offline node, unless it has left in maintenance mode.
-        let is_given_up = !facts.options.fencing_enabled && !facts[node].online && !facts[node].maintenance;
-        if history.operations.is_empty() || is_given_up {
+        if history.operations.is_empty() {
             return;
         }
         let here = &mut facts.resources[resource.at()];
@@ -105,7 +100,7 @@ impl DeferredResults {
 }
 
 fn is_readable(facts: &Facts<'_>, node: NodeIx) -> bool {
-    facts.options.fencing_enabled || facts.options.shutdown_lock || facts[node].online
+    facts.options.fencing_enabled || facts[node].online
 }
 
 /// Sets the recheck time to `at_ms` (since 1970) if that is in the future and earlier than the current recheck time.

@@ -2,7 +2,7 @@
 
 use super::options::ClusterOptions;
 use crate::role::Role;
-use config::{AgentRef, MetaAttributes, RestartType, Score};
+use config::{AgentRef, MetaAttributes, Score};
 pub(crate) use config::{MultipleActive, Requires};
 
 /// Effective meta attributes of a resource.
@@ -14,7 +14,7 @@ pub struct Meta {
     pub stickiness: Option<Score>,
     /// `target-role`; `None` if not set.
     pub target_role: Option<Role>,
-    /// `is-managed`, or the cluster's default.
+    /// `managed` (default `true`): the cluster starts and stops the resource.
     pub managed: bool,
     /// `maintenance`: the resource is in maintenance mode.
     pub maintenance: bool,
@@ -50,16 +50,14 @@ pub struct Meta {
     pub promoted_max: i64,
     /// `promoted-node-max`: maximum number of promoted instances on a node.
     pub promoted_node_max: i64,
-    /// `clone-max`: number of instances. The default is the number of nodes.
+    /// `replicas`: number of instances. The default is the number of nodes.
     pub clone_max: i64,
-    /// `clone-node-max`: maximum number of instances on a node.
+    /// `replicas-per-node`: maximum number of instances on a node.
     pub clone_node_max: i64,
     /// `clone-min`: number of instances that must run before dependent resources may start.
     pub clone_min: i64,
     /// `max-unavailable`: number of instances that may be down while a change restarts the clone; `None` for all.
     pub max_unavailable: Option<usize>,
-    /// `restart-type = restart`: a restart of the first resource of an optional order also restarts this one.
-    pub restart_type_restart: bool,
     /// Reason why the resource is unmanaged, if it is: a setting (`is-managed`, `maintenance-mode`) or a description.
     pub unmanaged_reason: Option<&'static str>,
 }
@@ -86,11 +84,11 @@ pub(crate) fn read(attributes: &MetaAttributes, nature: MetaContext<'_>, options
         Some(parent) => parent.promotable,
         None => false,
     };
-    let managed = attributes.managed.unwrap_or(options.managed_by_default);
+    let managed = attributes.managed.unwrap_or(true);
     let maintenance = attributes.maintenance.unwrap_or(false);
     Meta {
         priority: attributes.priority.map_or(0, |score| i64::from(score.value())),
-        stickiness: attributes.stickiness.or(options.default_stickiness),
+        stickiness: attributes.stickiness,
         target_role: attributes.target_role,
         managed,
         maintenance,
@@ -125,7 +123,6 @@ pub(crate) fn read(attributes: &MetaAttributes, nature: MetaContext<'_>, options
             .max_unavailable
             .and_then(|most| usize::try_from(most).ok())
             .filter(|most| *most > 0),
-        restart_type_restart: attributes.restart_type == Some(RestartType::Restart),
         unmanaged_reason: if options.maintenance_mode {
             Some("maintenance-mode")
         } else if maintenance {
@@ -152,7 +149,6 @@ pub(crate) fn requires(
         None if device => Requires::Quorum,
         None if unfencing && options.fencing_enabled => Requires::Unfencing,
         None if options.fencing_enabled => Requires::Fencing,
-        None if options.no_quorum_policy == super::options::NoQuorumPolicy::Ignore => Requires::Nothing,
         None => Requires::Quorum,
     }
 }

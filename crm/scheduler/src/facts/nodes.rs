@@ -97,7 +97,7 @@ fn apply_status(node: &mut Node, status: &NodeStatus, options: &ClusterOptions, 
     let transient = sets::to_integers(sets::merged_values(&status.utilization, context));
     node.utilization.extend(transient);
     read_flags(node);
-    unclean::read_presence(node, status, options, context.now_ms);
+    unclean::read_presence(node, status, options);
 }
 
 /// Reads standby and maintenance mode from the node's attributes.

@@ -3,23 +3,17 @@
 use super::sets;
 use crate::rule::RuleContext;
 use crate::situation::Situation;
-use crate::word;
 pub(crate) use config::{HealthStrategy, NoQuorumPolicy, PlacementStrategy};
-use config::{OPERATION_TIMEOUT, Properties, PropertyOptions, Score};
+use config::{Properties, PropertyOptions, Score};
 use std::ops::Deref;
 
 /// Cluster options. Those in [`Properties`] can be read directly.
 #[derive(Clone, Debug)]
 pub struct ClusterOptions {
-    /// Configured values, with defaults. `no_quorum_policy` is `Stop` instead of `Fence` if fencing is disabled or
-    /// there never was quorum, and health scores are set as the strategy requires.
+    /// Configured values, with defaults. Health scores are set as the strategy requires.
     properties: Properties,
-    /// `true` if fencing is enabled, and a fence device or watchdog is available.
+    /// `true` if fencing is enabled, and a fence device is available.
     pub fencing_possible: bool,
-    /// Default timeout of an operation, in milliseconds.
-    pub action_timeout_ms: u64,
-    /// `default-resource-stickiness`, from configurations of older versions.
-    pub default_stickiness: Option<Score>,
     /// `true` if the partition is quorate.
     pub quorate: bool,
 }
@@ -48,31 +42,8 @@ impl ClusterOptions {
             ));
         }
         let mut properties = Properties::from(&options);
-        if properties.no_quorum_policy == NoQuorumPolicy::Fence {
-            if !properties.fencing_enabled {
-                warnings
-                    .push("no-quorum-policy is fence, but fencing is disabled: resources are stopped instead".into());
-            }
-            // A partition that never had quorum cannot have lost it.
-            if !properties.fencing_enabled || situation.never_quorate {
-                properties.no_quorum_policy = NoQuorumPolicy::Stop;
-            }
-        }
         apply_health_strategy(&mut properties);
-        let timeout =
-            options.other("default-action-timeout").and_then(word::parse_interval).unwrap_or(OPERATION_TIMEOUT);
-        ClusterOptions {
-            fencing_possible: properties.fencing_enabled,
-            action_timeout_ms: config::to_millis(timeout),
-            default_stickiness: options.other("default-resource-stickiness").and_then(word::parse_score),
-            quorate: situation.quorate,
-            properties,
-        }
-    }
-
-    /// Returns `true` if nodes with a watchdog can be relied on to reset themselves in time.
-    pub(crate) fn trusts_watchdogs(&self) -> bool {
-        self.have_watchdog && word::parse_interval_ms(&self.fencing_watchdog_timeout) != Some(0)
+        ClusterOptions { fencing_possible: properties.fencing_enabled, quorate: situation.quorate, properties }
     }
 }
 

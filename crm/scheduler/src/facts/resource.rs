@@ -97,8 +97,6 @@ pub struct Resource<'a> {
     pub must_stop_on: Vec<(NodeIx, Reason)>,
     /// Nodes on which the history must be deleted, with the reasons.
     pub forget: Vec<(NodeIx, Reason)>,
-    /// Start of the shutdown lock (see `lock`), in seconds since 1970.
-    pub lock_since: Option<i64>,
     /// Recurring monitors whose recorded failure has expired: interval in milliseconds, node, and call number. They do
     /// not count as active, so they are scheduled again.
     pub expired_monitors: Vec<(u64, NodeIx, i64)>,
@@ -118,8 +116,6 @@ pub struct Resource<'a> {
     /// Nodes where the resource may not run because of a failure (hard errors, `on-fail = "ban"`). Those of a clone
     /// apply to all its instances.
     pub bans: Vec<(NodeIx, Reason)>,
-    /// Node that the resource waits for while the node is shut down (`shutdown-lock`).
-    pub lock: Option<NodeIx>,
     /// Roles on the nodes where the resource is active.
     pub roles_on: Vec<(NodeIx, Role)>,
     /// Highest role allowed after the transition, with the reason, if a failure or `target-role` limits it.
@@ -201,7 +197,6 @@ impl<'a> Resource<'a> {
             recover: None,
             must_stop_on: Vec::new(),
             forget: Vec::new(),
-            lock_since: None,
             expired_monitors: Vec::new(),
             stop_reason: None,
             demote_reason: None,
@@ -210,7 +205,6 @@ impl<'a> Resource<'a> {
             partial_migration: None,
             left_on: Vec::new(),
             bans: Vec::new(),
-            lock: None,
             roles_on: Vec::new(),
             next_role: None,
         }

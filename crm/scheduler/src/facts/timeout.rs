@@ -15,7 +15,8 @@ pub fn timeout_ms(facts: &Facts<'_>, resource: ResourceIx, name: &str, interval_
     let own = if device { resource.params.get("pcmk_monitor_timeout") } else { None };
     let written = || options.timeout.and_then(|timeout| u64::try_from(timeout.as_millis()).ok());
     let timeout = own.map_or_else(written, |own| milliseconds(own));
-    timeout.unwrap_or_else(|| facts.options.action_timeout_ms.max(advised_timeout_ms(facts, resource, name)))
+    timeout
+        .unwrap_or_else(|| config::to_millis(config::OPERATION_TIMEOUT).max(advised_timeout_ms(facts, resource, name)))
 }
 
 fn advised_timeout_ms(facts: &Facts<'_>, resource: &Resource<'_>, name: &str) -> u64 {

@@ -296,12 +296,7 @@ fn update_fencing_options(facts: &mut Facts<'_>) {
     let options = &mut facts.options;
     let device = facts.resources.iter().any(|resource| resource.fence_device)
         || !facts.situation.configuration.fence_devices.is_empty();
-    // As in Pacemaker, a watchdog is enough to start resources, even if no node relies on it.
-    options.fencing_possible = options.fencing_enabled && (options.have_watchdog || device);
-    if options.fencing_possible && !device && !options.trusts_watchdogs() {
-        let text = "lost nodes cannot be fenced: there is no fence device, and fencing-watchdog-timeout is not set";
-        facts.warnings.push(text.to_owned());
-    }
+    options.fencing_possible = options.fencing_enabled && device;
     let resource = facts.resources.iter().any(|resource| resource.unfences);
     facts.unfencing = resource || facts.situation.configuration.unfencing;
     if facts.unfencing {

@@ -1,15 +1,13 @@
 //! Determines whether a node is online, or unclean and must be fenced.
 
 use super::node::Node;
-use super::options::{ClusterOptions, NoQuorumPolicy};
+use super::options::ClusterOptions;
 use crate::reason::Reason;
 use crate::situation::{NodeStatus, Presence};
 
 /// Reads the state of a node from its report.
-pub(crate) fn read_presence(node: &mut Node, status: &NodeStatus, options: &ClusterOptions, now_ms: i64) {
-    let timeout = i64::try_from(options.node_pending_timeout.as_millis()).unwrap_or(i64::MAX);
-    let is_late = |since: i64| timeout > 0 && now_ms.saturating_sub(since.saturating_mul(1000)) >= timeout;
-    (node.unclean, node.shutdown) = (false, status.shutdown.is_some());
+pub(crate) fn read_presence(node: &mut Node, status: &NodeStatus, options: &ClusterOptions) {
+    (node.unclean, node.shutdown) = (false, status.shutdown);
     let may_fence = options.fencing_enabled && !node.shutdown;
     node.online = if may_fence { status.presence.is_member() } else { status.presence == Presence::Online };
     match status.presence {
@@ -18,15 +16,11 @@ pub(crate) fn read_presence(node: &mut Node, status: &NodeStatus, options: &Clus
         _ if !may_fence => {}
         Presence::Unseen => node.mark_unclean("it has not been seen by the cluster"),
         Presence::Lost => node.mark_unclean("it is no longer part of the cluster"),
-        Presence::Joining { since } if since.is_some_and(is_late) => node.mark_unclean("it did not join in time"),
-        Presence::Joining { .. } | Presence::Online if status.terminate => {
+        Presence::Joining | Presence::Online if status.terminate => {
             node.mark_unclean("its fencing was requested");
         }
-        Presence::Joining { .. } => (node.pending, node.standby) = (true, true),
+        Presence::Joining => (node.pending, node.standby) = (true, true),
         Presence::Offline | Presence::Online | Presence::Unresponsive => {}
-    }
-    if node.online && !options.quorate && options.no_quorum_policy == NoQuorumPolicy::Fence {
-        node.mark_unclean("the partition has no quorum");
     }
 }
 

@@ -9,17 +9,6 @@ use config::Options;
 const OPERATIONS: [&str; 10] =
     ["monitor", "start", "stop", "promote", "demote", "notify", "reload", "reload-agent", "migrate_to", "migrate_from"];
 
-/// Cluster options of a Pacemaker CIB that have no counterpart in a cluster file.
-const CIB_ONLY_OPTIONS: [&str; 7] = [
-    "cluster-name",
-    "cluster-delay",
-    "remove-after-stop",
-    "cancel-removed-actions",
-    "is-managed-default",
-    "default-action-timeout",
-    "default-resource-stickiness",
-];
-
 impl Injection {
     /// Checks that all names in the injection exist in the situation.
     ///
@@ -55,11 +44,7 @@ impl Injection {
                 let set: Vec<Value> =
                     situation.configuration.properties.iter().flat_map(|set| set.values.texts()).collect();
                 let words = config::cluster_options().flat_map(|(name, in_cib)| [name, in_cib]);
-                require_name(
-                    "cluster option",
-                    name,
-                    words.chain(CIB_ONLY_OPTIONS).chain(set.iter().map(|value| value.name.as_str())),
-                )
+                require_name("cluster option", name, words.chain(set.iter().map(|value| value.name.as_str())))
             }
             Injection::Utilization { owner, .. } => require_name(
                 "node or resource",
@@ -120,7 +105,7 @@ mod tests {
             ("op-fail", "web:0:monitor=10s:7@alpha"),
             ("ticket-revoke", "site"),
             ("property", "stonith-enabled=false"),
-            ("property", "startup-probes=false"),
+            ("property", "startup-fencing=false"),
             ("utilization", "web:cpu=1"),
         ] {
             assert_eq!(check_value(option, value), Ok(()), "{option} {value}");

@@ -43,8 +43,12 @@ fn what_may_run_nowhere_else_stops() {
 
 #[test]
 fn a_fence_device_that_has_nowhere_to_go_is_no_loss() {
-    let device = "[resources.f]\nagent = \"fence:fence_ipmilan\"\navoid = [\"b\", \"c\"]\n";
-    assert_eq!(described(device, 1), Vec::<String>::new());
+    // Only a CIB has fence devices as resources.
+    let mut situation = started(&file(NODES, "[resources.f]\nagent = \"ocf:test:Dummy\"\navoid = [\"b\", \"c\"]\n"));
+    let agent = config::AgentRef::Fencing("fence_ipmilan".to_owned());
+    situation.configuration_mut().resources[0].kind = crate::situation::ResourceKind::Primitive(Some(agent));
+    let rest = simulate_until_idle(&situation).expect("a small cluster comes to rest");
+    assert!(simulate_losses(&rest, 1, &|left| left.len() > 1).iter().all(|loss| loss.effects.is_empty()));
 }
 
 #[test]

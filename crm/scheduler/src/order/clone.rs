@@ -86,7 +86,7 @@ fn block_promotion_before_demotion(
 }
 
 /// Blocks the start of an instance that needs the place of a failed one, if that cannot be stopped. The place is one
-/// of `clone-max`, or of `clone-node-max` on its node.
+/// of `replicas`, or of `replicas-per-node` on its node.
 fn keep_places_of_failed_instances(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges, clone: ResourceIx) {
     let (parts, meta) = (facts.primitives(clone), &facts[clone].meta);
     let name = |part: ResourceIx| facts[part].base.split(':').next();

@@ -45,14 +45,6 @@ fn order_terms(facts: &Facts<'_>, order: &Order) -> Terms {
     let is_down =
         |part: ResourceIx| !runs(part) || order.first_task == Task::Demote && facts[part].role == Role::Unpromoted;
     match (order.kind, order.symmetry) {
-        (OrderKind::Optional, OrderSymmetry::Inverse) if facts.follows_restarts(order.first) => {
-            Terms::ORDERED | Terms::THEN_NEEDS_FIRST
-        }
-        (OrderKind::Optional, OrderSymmetry::Symmetric | OrderSymmetry::Asymmetric)
-            if facts.follows_restarts(order.then) =>
-        {
-            Terms::ORDERED | Terms::FIRST_NEEDS_THEN
-        }
         (OrderKind::Optional, _) if order.first_task == Task::Stop => Terms::ORDERED | Terms::UNLESS_MIGRATING,
         (OrderKind::Optional, _) => Terms::ORDERED,
         (OrderKind::Serialize, _) => Terms::ORDERED | Terms::NOT_TOGETHER,

@@ -14,7 +14,6 @@ impl fmt::Display for Reason {
                 let state = if *set_aside { "in standby" } else { "not granted" };
                 return write!(f, "ticket {ticket} is {state} ({})", describe_constraint("constraint", constraint));
             }
-            Reason::Locked(node) => return write!(f, "it is locked to {node} until that node returns"),
             Reason::PrimaryNowhere { primary, constraint } => {
                 let constraint = describe_constraint("colocation", constraint);
                 return write!(f, "it must run with {primary}, which has no node ({constraint})");
@@ -92,8 +91,6 @@ impl fmt::Display for Reason {
             Reason::Unverified => "it was unmanaged, and its check can fail while it runs",
             Reason::NotConfigured => "it is no longer configured",
             Reason::Maintenance => "it is in maintenance mode",
-            Reason::LockExpired => "its lock to the node expired (shutdown-lock-limit)",
-            Reason::LockVoid => "it was locked to its node, but runs on another one",
             Reason::OtherRole => "the monitor is for another role",
             Reason::DefinitionChanged => "its definition was changed",
             Reason::RestartAsked => "a restart was requested",

@@ -18,8 +18,6 @@ pub enum ScheduledOperation {
     CancelMonitor,
     /// Delete a resource's history on a node.
     Forget,
-    /// Delete the cluster's copy of a resource's history on a node that may be offline.
-    DropHistory,
     /// Reset the failure count of a resource on a node.
     ClearFailures,
     /// Shut down a node's cluster services.
@@ -81,7 +79,6 @@ impl ScheduledOperation {
             ScheduledOperation::Notify(..) => "notify",
             ScheduledOperation::CancelMonitor => "cancel",
             ScheduledOperation::Forget => "delete",
-            ScheduledOperation::DropHistory => "lrm_delete",
             ScheduledOperation::ClearFailures => "clear_failcount",
             ScheduledOperation::Shutdown => "do_shutdown",
             ScheduledOperation::Fence(action) => action.as_str(),

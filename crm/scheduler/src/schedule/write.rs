@@ -5,7 +5,7 @@ use crate::assign::Assignment;
 use crate::cause::Causes;
 use crate::facts::Facts;
 use crate::facts::timeout::timeout_ms;
-use crate::graph::{Action, ActionKey, Carrier, Graph, Task, Terms};
+use crate::graph::{Action, ActionKey, Graph, Task, Terms};
 use crate::index::{ActionIx, NodeIx, ResourceIx};
 use crate::order::OrderedGraph;
 use crate::order::edge::Edge;
@@ -214,8 +214,7 @@ fn scheduled_operation(action: &Action) -> ScheduledOperation {
             None => return ScheduledOperation::Agent(OperationName::Notify),
         },
         Task::Cancel => return ScheduledOperation::CancelMonitor,
-        Task::Forget if action.carrier == Carrier::Agent => return ScheduledOperation::Forget,
-        Task::Forget => return ScheduledOperation::DropHistory,
+        Task::Forget => return ScheduledOperation::Forget,
         Task::ClearFailures => return ScheduledOperation::ClearFailures,
         Task::Shutdown => return ScheduledOperation::Shutdown,
         Task::Fence => return ScheduledOperation::Fence(action.fencing),

@@ -11,8 +11,6 @@ pub struct ResourceHistory {
     pub id: String,
     /// Agent that was called. Shared, because a resource that runs on many nodes has a history on each.
     pub agent: Arc<AgentRef>,
-    /// Time at which the resource was locked to this node, which was shut down (`shutdown-lock`), seconds since 1970.
-    pub shutdown_lock: Option<i64>,
     /// Reason to restart the resource once although its parameters are current. With [`Restart::Changed`], its failures
     /// belong to an earlier definition.
     #[serde(default)]

@@ -17,10 +17,7 @@ pub enum Presence {
     /// The node left without notice.
     Lost,
     /// The node is in the ring, but takes no orders yet.
-    Joining {
-        /// Start of `node-pending-timeout`, seconds since 1970, if that applies.
-        since: Option<i64>,
-    },
+    Joining,
     /// The node takes orders.
     Online,
     /// The node is in the ring, but its resource manager has failed or was refused. Only Pacemaker reports this.
@@ -43,8 +40,8 @@ pub struct NodeStatus {
     pub name: String,
     /// Part that the node takes in the cluster.
     pub presence: Presence,
-    /// Time of a request for a clean shutdown, seconds since 1970, or 0 if the time is unknown.
-    pub shutdown: Option<i64>,
+    /// `true` if the node requests a clean shutdown.
+    pub shutdown: bool,
     /// `true` if fencing of the node was requested.
     pub terminate: bool,
     /// Temporary attributes, deleted when the node leaves: promotion scores, for example.

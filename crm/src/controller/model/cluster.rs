@@ -58,7 +58,7 @@ impl Cluster {
         let heavy = |rest: &str| (rest.to_owned(), format!("nodes.c.votes = 3\n{rest}"));
         let (members, (rest, other)) = match variant {
             Variant::Three | Variant::Remote => (3, heavy("")),
-            Variant::VoteOnly => (3, ("nodes.c.role = \"arbiter\"\n".to_owned(), String::new())),
+            Variant::VoteOnly => (3, ("nodes.c.role = \"vote-only\"\n".to_owned(), String::new())),
             Variant::LastManStanding => (3, heavy(last_man)),
             Variant::Arbiter => (2, (arbiter("1"), arbiter("2"))),
             Variant::TwoNode | Variant::TwoNodeRemote => (2, (TWO_NODE.to_owned(), arbiter("1"))),

@@ -445,7 +445,7 @@ fn a_service_that_was_deleted_in_maintenance_waits_under_its_next_name() {
 #[test]
 fn a_clone_gets_no_further_instance_or_primary_than_it_may_have() {
     let cases =
-        [("clone-max = 2", (0, 0)), ("globally-unique = true", (0, 0)), ("", (2, 0)), ("promotable = true", (2, 1))];
+        [("replicas = 2", (0, 0)), ("globally-unique = true", (0, 0)), ("", (2, 0)), ("promotable = true", (2, 1))];
     for (options, (started, promoted)) in cases {
         let text = |managed| {
             let many = format!("[resources.many]\nagent = 'ocf:test:Stateful'\nmanaged = {managed}");
@@ -685,7 +685,7 @@ fn the_end_of_a_maintenance_window_finds_a_service_that_was_moved_by_hand() {
 
 #[test]
 fn an_instance_that_was_started_by_hand_counts_against_the_limit_of_its_clone() {
-    let text = "[resources.many]\nagent = 'ocf:test:Dummy'\n[clones.all]\nresource = 'many'\nclone-max = 2\n";
+    let text = "[resources.many]\nagent = 'ocf:test:Dummy'\n[clones.all]\nresource = 'many'\nreplicas = 2\n";
     let mut cluster = Cluster::idle(THREE, text);
     cluster.change("beta", target_role("all", TargetRole::Stopped));
     cluster.pass(Duration::from_secs(10));
@@ -737,7 +737,7 @@ fn a_node_in_maintenance_is_probed_when_a_clone_gets_a_lower_limit() {
     cluster.change("beta", node_mode("gamma", Some(NodeMode::Maintenance)));
     cluster.pass(Duration::from_secs(10));
     cluster.running.insert((node("gamma"), "many".to_owned()));
-    cluster.change_file("beta", &format!("{text}clone-max = 2"));
+    cluster.change_file("beta", &format!("{text}replicas = 2"));
     cluster.pass(Duration::from_secs(30));
     assert!(cluster.summary("beta").resources[0].nodes.contains(&node("gamma")));
 }

@@ -61,7 +61,7 @@ fn no_instance_is_promoted_while_one_could_neither_be_demoted_nor_stopped() {
 fn instances_without_a_partner_are_not_shown_as_starting() {
     let second = CLONE.replace("many", "many-b").replace("all", "second");
     let mut cluster =
-        Cluster::started(THREE, &format!("{CLONE}clone-max = 1\n{second}interleave = true\nafter = \"all\"\n"));
+        Cluster::started(THREE, &format!("{CLONE}replicas = 1\n{second}interleave = true\nafter = \"all\"\n"));
     cluster.rest("alpha");
     let summary = cluster.summary("alpha");
     let notes: Vec<&str> = summary.resources.iter().filter_map(|it| it.note.as_deref()).collect();
@@ -96,7 +96,7 @@ fn a_lower_number_of_instances_stops_only_one_that_nothing_needs() {
             .for_each(|(name, it)| cluster.set_attribute(name, "master-many", Some(it)));
         cluster.rest("alpha");
         cluster.events.clear();
-        let text = file(THREE, &format!("{clone}clone-max = 2\n{rest}"));
+        let text = file(THREE, &format!("{clone}replicas = 2\n{rest}"));
         cluster.ask("alpha", ControlRequest::apply(text, None));
         cluster.rest("alpha");
         let mut orders = cluster.logged("alpha", EventKind::Ordered);

@@ -65,7 +65,7 @@ fn a_new_member_waits_for_an_unmanaged_one_after_it() {
 fn a_rule_reads_the_parameter_of_each_node() {
     let rest = "[resources.app]\nagent = \"ocf:test:Dummy\"\nparams = { home = \"none\" }\n\
                 sets = [{ of = \"params\", rule = \"#uname eq gamma\", score = 10, values = { home = \"gamma\" } }]\n\
-                [[location]]\nresource = \"app\"\nrules = [{ rule = \"#uname eq param:home\", score = \"mandatory\" }]\n";
+                [[location]]\nresource = \"app\"\nrule = \"#uname eq param:home\"\nscore = \"mandatory\"\n";
     assert_eq!(Cluster::started(THREE, rest).place("app").as_deref(), Some("gamma"));
 }
 

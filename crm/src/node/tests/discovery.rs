@@ -16,18 +16,16 @@ fn random_location(random: &mut fastrand::Rng) -> String {
     let name = any(&["web", "shop", "base", "other", "of-web", "of-base", "of-shop", "of-other"]);
     let lines = [
         any(&["resource = '@'", "resource = '@'", "sets = [{ members = ['@'] }]", "pattern = '@'", "pattern = '!@'"]),
-        any(&["node = 'alpha'", "node = 'beta'", "rule = '#uname eq beta'", "rule = 'date lt 2000-01-01'"]),
+        any(&[
+            "node = 'alpha'",
+            "node = 'beta'",
+            "rule = '#uname eq beta'",
+            "rule = 'date lt 2000-01-01'",
+            "rule = '#uname eq beta and date gt 2000-01-01'",
+        ]),
         any(&["discovery = 'never'", "discovery = 'exclusive'"]),
         any(&["score = 'never'", "score = 0", "score = 5"]),
-        any(&[
-            "",
-            "",
-            "",
-            "lifetime = 'date gt 2000-01-01'",
-            "lifetime = 'date lt 2000-01-01'",
-            "role = 'started'",
-            "role = 'promoted'",
-        ]),
+        any(&["", "", "", "role = 'started'", "role = 'promoted'"]),
     ];
     format!("[[location]]\n{}\n", lines.join("\n").replace('@', &name))
 }

@@ -90,8 +90,8 @@ fn old_failures_on_unused_nodes_do_not_stop_a_roll_out() {
     let mut cluster = started(&clone(1, ""));
     cluster.running.clear();
     cluster.pass(Duration::from_secs(30));
-    apply(&mut cluster, &clone(1, "clone-max = 1\n"));
-    apply(&mut cluster, &clone(2, "clone-max = 1\n"));
+    apply(&mut cluster, &clone(1, "replicas = 1\n"));
+    apply(&mut cluster, &clone(2, "replicas = 1\n"));
     assert_eq!(last_ip(&cluster, "start many"), "2", "{}", cluster.last_events(40));
 }
 
@@ -237,7 +237,7 @@ fn a_new_resource_takes_the_name_of_a_renamed_one_in_the_same_change() {
 
 #[test]
 fn a_definition_that_fails_is_rolled_back_until_it_changes() {
-    let options = "max-unavailable = 1\non-failure = \"roll-back\"\n";
+    let options = "max-unavailable = 1\non-roll-out-failure = \"roll-back\"\n";
     let mut cluster = started(&clone(1, options));
     let is_rolled_back = |cluster: &mut Cluster| {
         cluster.summary("gamma").risks.iter().any(|it| it.text.contains("many was rolled back"))
@@ -273,7 +273,7 @@ fn a_definition_that_fails_is_rolled_back_until_it_changes() {
 
 #[test]
 fn a_correction_is_not_rolled_back_for_a_start_that_was_running() {
-    let options = "max-unavailable = 1\non-failure = \"roll-back\"\n";
+    let options = "max-unavailable = 1\non-roll-out-failure = \"roll-back\"\n";
     let mut cluster = started(&clone(1, options));
     cluster.hanging.insert("start many".to_owned());
     apply(&mut cluster, &clone(0, options));

@@ -55,7 +55,7 @@ fn the_status_of_a_node_follows_its_attributes() {
 
 #[test]
 fn a_clone_whose_agents_know_no_instances_runs_once_on_each_node() {
-    let clone = "[clones.all]\nresource = \"many\"\nclone-max = 3\nclone-node-max = 2\n";
+    let clone = "[clones.all]\nresource = \"many\"\nreplicas = 3\nreplicas-per-node = 2\n";
     let mut cluster = Cluster::idle(THREE, &(service("many") + clone));
     let summary = cluster.summary("alpha");
     assert_eq!((summary.activity, summary.resources[0].nodes.len()), (ClusterActivity::Idle, 3));

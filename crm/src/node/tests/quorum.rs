@@ -412,7 +412,7 @@ fn a_node_is_removed_only_when_it_is_certainly_off() {
 #[test]
 fn a_node_that_only_votes_runs_nothing_and_is_not_fenced() {
     let text = service("web") + &service("db");
-    let file = file(THREE, &text).replace("\"10.0.0.1\"]", "\"10.0.0.1\"]\nrole = \"arbiter\"");
+    let file = file(THREE, &text).replace("\"10.0.0.1\"]", "\"10.0.0.1\"]\nrole = \"vote-only\"");
     let mut cluster = Cluster::new(THREE, &file);
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(60));
@@ -577,7 +577,7 @@ fn a_node_only_votes_from_now_on_once_it_runs_nothing() {
     let mut cluster = Cluster::started(THREE, &rest);
     cluster.pass(Duration::from_secs(60));
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
-    let voting = file(THREE, &rest).replace("\"10.0.0.1\"]", "\"10.0.0.1\"]\nrole = \"arbiter\"");
+    let voting = file(THREE, &rest).replace("\"10.0.0.1\"]", "\"10.0.0.1\"]\nrole = \"vote-only\"");
     let ControlResponse::Refused { message, .. } = cluster.ask("beta", apply(&voting)) else { panic!() };
     assert!(message.contains("alpha cannot become a vote-only node: it may run web"), "{message}");
     cluster.ask("beta", node_mode("alpha", Some(config::NodeMode::Standby)));

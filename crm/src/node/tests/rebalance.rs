@@ -80,8 +80,8 @@ fn crowded(rest: &str) -> Cluster {
 fn instances_are_spread_and_return_only_on_request() {
     let storage = "with = 'disks'\ninterleave = true\n[resources.many-disk]\nagent = 'ocf:test:Disk'\n[clones.disks]\nresource = 'many-disk'";
     for (options, even, crowded, moves) in [
-        ("clone-max = 3", "abc", "aaa", 2),
-        ("clone-max = 6\nclone-node-max = 2\nglobally-unique = true", "aabbcc", "aaaaaa", 4),
+        ("replicas = 3", "abc", "aaa", 2),
+        ("replicas = 6\nreplicas-per-node = 2\nglobally-unique = true", "aabbcc", "aaaaaa", 4),
     ] {
         let mut cluster = with_racks(&format!("{CLONE}{options}"));
         assert_eq!(places(&cluster, "many"), even);
@@ -90,7 +90,7 @@ fn instances_are_spread_and_return_only_on_request() {
         assert_eq!((rebalance(&mut cluster), &*places(&cluster, "many")), (moves, even));
     }
     for options in ["prefer = { a1 = 50, a2 = 50, a3 = 50 }", "stickiness = 0", storage] {
-        let mut cluster = with_racks(&format!("{CLONE}clone-max = 3\n{options}"));
+        let mut cluster = with_racks(&format!("{CLONE}replicas = 3\n{options}"));
         cluster.rest("a1");
         assert_eq!(cluster.ordered("a1", "stop"), 0);
         cluster.running.retain(|(_, it)| it == "many");
@@ -102,7 +102,7 @@ fn instances_are_spread_and_return_only_on_request() {
 fn a_moved_instance_is_observed_before_the_next_one_moves() {
     for (crashes, left) in [(false, 1), (true, 2)] {
         let clone = CLONE.replace("'0s'", "'1m'").replace("[clones", "monitor = '2s'\n[clones");
-        let mut cluster = with_racks(&format!("{clone}clone-max = 3"));
+        let mut cluster = with_racks(&format!("{clone}replicas = 3"));
         repair(&mut cluster, &["b1", "b2", "c1"]);
         let shown = preview(&mut cluster);
         cluster.change("a1", request(&shown));
@@ -120,7 +120,7 @@ fn a_moved_instance_is_observed_before_the_next_one_moves() {
 
 #[test]
 fn instances_with_a_mandatory_stickiness_stay() {
-    let mut cluster = with_racks(&format!("{CLONE}clone-max = 3\nstickiness = 'mandatory'"));
+    let mut cluster = with_racks(&format!("{CLONE}replicas = 3\nstickiness = 'mandatory'"));
     repair(&mut cluster, &["b1", "b2", "c1"]);
     assert_eq!((rebalance(&mut cluster), &*places(&cluster, "many")), (0, "aaa"));
 }
@@ -128,7 +128,7 @@ fn instances_with_a_mandatory_stickiness_stay() {
 #[test]
 fn one_unpromoted_instance_moves_in_each_rebalance() {
     let promoted = "[[location]]\nresource = 'all'\nrole = 'promoted'\nnode = 'a1'\nscore = 10";
-    let mut cluster = with_racks(&format!("{CLONE}clone-max = 3\npromotable = true\n{promoted}"));
+    let mut cluster = with_racks(&format!("{CLONE}replicas = 3\npromotable = true\n{promoted}"));
     repair(&mut cluster, &["b1", "b2", "c1"]);
     let shown = preview(&mut cluster);
     cluster.change("a1", request(&shown));
@@ -167,7 +167,7 @@ fn a_failed_move_ends_the_rebalance_and_its_service_runs() {
 #[test]
 fn an_instance_that_has_returned_from_a_closed_target_keeps_running() {
     for is_ban in [false, true] {
-        let mut cluster = with_racks(&format!("{CLONE}clone-max = 3"));
+        let mut cluster = with_racks(&format!("{CLONE}replicas = 3"));
         repair(&mut cluster, &["a3", "c1"]);
         let shown = preview(&mut cluster);
         let config::PlannedMove { resource, to, .. } = shown.moves[0].clone();
@@ -209,7 +209,7 @@ fn a_rebalance_outlasts_a_new_view_but_no_new_file() {
 fn random_constraints_reach_a_stable_placement() {
     for seed in 0..25 {
         let mut rng = fastrand::Rng::with_seed(seed);
-        let mut text = format!("{CLONE}clone-max = {}\n", rng.u32(2..5));
+        let mut text = format!("{CLONE}replicas = {}\n", rng.u32(2..5));
         for number in 0..6 {
             let (node, other) =
                 (RACKS[rng.usize(..6)], if number == 0 { "all".to_owned() } else { format!("s{}", rng.u32(..number)) });

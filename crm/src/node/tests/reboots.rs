@@ -219,7 +219,7 @@ fn a_primary_waits_for_a_successor_and_the_next_turn_for_its_replica() {
 #[test]
 fn no_permission_is_given_for_unmanaged_services_or_too_few_instances() {
     let rest = |line| apply(&file(THREE, &(service("web") + line)));
-    let clone = service("many") + "[clones.all]\nresource = \"many\"\nclone-max = 3\n";
+    let clone = service("many") + "[clones.all]\nresource = \"many\"\nreplicas = 3\n";
     for (more, change, why) in [
         ("", rest("[properties]\nmaintenance-mode = true\n"), "it is in maintenance mode"),
         ("", rest("managed = false\n"), "web cannot move: it is unmanaged on alpha"),

@@ -287,7 +287,7 @@ fn a_failed_service_shows_that_it_waits_for_a_confirmation() {
 #[test]
 fn an_instance_does_not_move_while_an_unmanaged_one_fills_the_limit() {
     for unmanaged in ["beta", "gamma"] {
-        let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'\nclone-max = 1", true, &[]);
+        let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'\nreplicas = 1", true, &[]);
         it.cluster.running = ["beta", "gamma"].map(|host| (node(host), "many--web0".to_owned())).into();
         it.request("beta", node_mode(unmanaged, Some(config::NodeMode::Maintenance)));
         [Cleanup, Manage].into_iter().for_each(|step| it.take(step));
@@ -388,7 +388,7 @@ fn the_end_of_probes_on_a_node_hides_no_copy() {
 #[test]
 fn a_node_that_becomes_an_arbiter_needs_a_confirmation() {
     let mut it = Scenario::after(true, &[MoveDuringChange("gamma")]);
-    let text = it.cluster.disks[&node("beta")].text.replace("[nodes.gamma]", "[nodes.gamma]\nrole = 'arbiter'");
+    let text = it.cluster.disks[&node("beta")].text.replace("[nodes.gamma]", "[nodes.gamma]\nrole = 'vote-only'");
     it.request("beta", apply(&text.replace(MAINTENANCE, "")));
     assert_eq!(it.copies(), ["web--web0 on gamma"]);
     [StopByHand, Confirm("gamma")].into_iter().for_each(|step| it.take(step));
@@ -470,8 +470,8 @@ fn a_change_waits_for_a_slow_probe() {
 
 #[test]
 fn a_lifetime_that_ends_the_probes_hides_no_copy() {
-    let ban = "[[location]]\nresource = 'web'\nnode = 'gamma'\nscore = 'never'\ndiscovery = 'never'";
-    let from = |year| &*format!("monitor = '1s'\n{ban}\nlifetime = 'date gt {year}-01-01'").leak();
+    let ban = "[[location]]\nresource = 'web'\nscore = 'never'\ndiscovery = 'never'";
+    let from = |year| &*format!("monitor = '1s'\n{ban}\nrule = '#uname eq gamma and date gt {year}-01-01'").leak();
     let mut it = Scenario::with("web", from(2999), true, &[MoveByHand("gamma")]);
     it.rest = from(1960);
     it.take(Manage);

@@ -143,7 +143,7 @@ const CLONE: &str =
 fn a_removed_clone_stops_with_the_options_of_its_old_file() {
     for (options, expected) in [
         ("promotable = true\nnotify = true\n", &[("master_max", "1"), ("notify", "true"), ("clone_max", "3")][..]),
-        ("clone-node-max = 2\nclone-max = 4\n", &[("globally_unique", "true"), ("clone_node_max", "2")][..]),
+        ("replicas-per-node = 2\nreplicas = 4\n", &[("globally_unique", "true"), ("clone_node_max", "2")][..]),
     ] {
         let mut cluster = Cluster::started(THREE, &format!("{CLONE}{options}"));
         assert!(!cluster.running.is_empty());
@@ -160,7 +160,7 @@ fn a_removed_clone_stops_with_the_options_of_its_old_file() {
 
 #[test]
 fn the_agent_recognises_a_surplus_instance() {
-    let unique = |max: u32| format!("{CLONE}clone-node-max = 2\nclone-max = {max}\n");
+    let unique = |max: u32| format!("{CLONE}replicas-per-node = 2\nreplicas = {max}\n");
     let mut cluster = Cluster::started(THREE, &unique(4));
     cluster.change_file("beta", &unique(3));
     cluster.run();
@@ -209,7 +209,7 @@ fn a_second_change_does_not_forget_what_the_first_one_removed() {
 #[test]
 fn a_resource_whose_instances_get_other_names_stops_before_the_new_ones_start() {
     let single = "[resources.many]\nagent = \"ocf:test:Dummy\"\nmonitor = \"10s\"\n";
-    let numbered = format!("{CLONE}clone-node-max = 2\nclone-max = 4\n");
+    let numbered = format!("{CLONE}replicas-per-node = 2\nreplicas = 4\n");
     for (old, new, instances) in
         [(single, numbered.as_str(), 4), (&numbered, CLONE, 3), (CLONE, single, 1), (single, CLONE, 3)]
     {

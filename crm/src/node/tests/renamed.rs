@@ -33,7 +33,7 @@ fn a_renamed_resource_keeps_running() {
         format!("{disk}{db}{GROUP}"),
         format!("{disk}{db}after = \"disk\"\nwith = \"disk\"\n"),
         format!("{CLONE}{disk}after = \"all\"\n"),
-        format!("{CLONE}clone-node-max = 2\nclone-max = 4\n{disk}"),
+        format!("{CLONE}replicas-per-node = 2\nreplicas = 4\n{disk}"),
     ] {
         for (name, other) in [("disk", "data"), ("g", "h"), ("many", "many-more"), ("all", "every")] {
             let new = old.replace(&format!(".{name}]"), &format!(".{other}]"));

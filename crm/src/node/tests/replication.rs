@@ -119,7 +119,7 @@ fn one_of_two_nodes_that_has_booted_fences_nobody() {
 
 #[test]
 fn forced_quorum_switches_off_all_other_nodes_before_it_starts_anything() {
-    let text = file(THREE, &web_on("alpha")).replace("[nodes.gamma]\n", "[nodes.gamma]\nrole = \"arbiter\"\n");
+    let text = file(THREE, &web_on("alpha")).replace("[nodes.gamma]\n", "[nodes.gamma]\nrole = \"vote-only\"\n");
     let mut cluster = Cluster::new(THREE, &text);
     cluster.join(&[THREE]);
     cluster.run();
@@ -199,7 +199,7 @@ fn the_evidence_of_forced_quorum_stays_if_the_others_cannot_have_quorum() {
 
 #[test]
 fn after_forced_quorum_and_a_boot_a_vote_only_node_without_a_device_must_be_confirmed() {
-    let text = file(THREE, &web_on("alpha")).replace("[nodes.gamma]\n", "[nodes.gamma]\nrole = \"arbiter\"\n");
+    let text = file(THREE, &web_on("alpha")).replace("[nodes.gamma]\n", "[nodes.gamma]\nrole = \"vote-only\"\n");
     let mut cluster = forced(THREE, 1, &text.replace(", \"gamma\"]", "]"));
     // gamma may hold the evidence that alpha is off, and gives beta quorum when it boots.
     reboot(&mut cluster, "alpha");

@@ -184,15 +184,14 @@ fn a_unit_that_runs_on_another_node_too_is_a_risk() {
 
 #[test]
 fn constraints_that_cannot_be_applied_are_a_risk_on_every_member() {
-    let order = |first: &str, then: &str, since: u32| {
-        format!("[[order]]\nfirst = \"{first}\"\nthen = \"{then}\"\nlifetime = \"date gt {since}-01-01\"\n")
-    };
-    let orders = order("web", "db", 1969) + &order("db", "web", 1968);
-    let mut cluster = Cluster::started(THREE, &(service("web") + &service("db") + &orders));
+    let constraints = "[[location]]\nresource = 'db'\nrule = 'defined #uname'\nscore = -50\n\
+                       [[colocation]]\ndependent = 'db'\nprimary = 'web'\nscore = 100\n";
+    let services = service("web") + "stickiness = 0\n" + &service("db") + "stickiness = 50\n";
+    let mut cluster = Cluster::started(THREE, &(services + constraints));
     cluster.pass(Duration::from_secs(10));
     for name in THREE {
         let [risk] = &shown(&mut cluster, name, RiskKind::Configuration)[..] else { panic!("{name} shows one risk") };
-        assert!(risk.contains("remove one of their order constraints"), "{risk}");
+        assert!(risk.contains("would move endlessly"), "{risk}");
         assert!(cluster.logged(name, EventKind::Alert).iter().any(|text| text == risk), "{name} did not announce it");
     }
 }

@@ -7,7 +7,7 @@ use api::risk::RiskKind;
 use config::NodeMode;
 use std::time::Duration;
 
-const ROLL_BACK: &str = "on-failure = \"roll-back\"\n";
+const ROLL_BACK: &str = "on-roll-out-failure = \"roll-back\"\n";
 
 /// Returns a clone and its options. A start with the release 0 fails.
 fn clone(release: u32, rest: &str) -> String {
@@ -117,7 +117,7 @@ fn a_new_dc_with_another_clock_observes_for_the_full_time() {
 
 #[test]
 fn a_dependent_moves_once_and_before_its_instance_restarts() {
-    for rest in [address(""), address("after = \"all\"\n"), format!("clone-max = 2\n{}", address(""))] {
+    for rest in [address(""), address("after = \"all\"\n"), format!("replicas = 2\n{}", address(""))] {
         let mut cluster = Cluster::idle(THREE, &clone(1, &rest));
         let first = cluster.place("vip").unwrap();
         cluster.hanging.insert(format!("stop many on {first}"));
@@ -126,7 +126,7 @@ fn a_dependent_moves_once_and_before_its_instance_restarts() {
         cluster.pass(Duration::from_secs(25));
         assert_ne!(cluster.place("vip").unwrap(), first);
         cluster.hanging.clear();
-        expect(&mut cluster, 30, if rest.starts_with("clone-max") { "22-" } else { "222" });
+        expect(&mut cluster, 30, if rest.starts_with("replicas") { "22-" } else { "222" });
         assert_eq!(cluster.ordered("beta", "stop vip"), 1);
     }
 }
@@ -196,14 +196,14 @@ fn a_roll_out_waits_for_a_job_and_a_reboot_for_the_roll_out() {
 
 #[test]
 fn an_instance_that_cannot_start_does_not_stop_a_roll_out() {
-    let store = service("many-store") + "[clones.stores]\nresource = \"many-store\"\nclone-max = 2\n";
+    let store = service("many-store") + "[clones.stores]\nresource = \"many-store\"\nreplicas = 2\n";
     let (mut cluster, _) = rolling(2, &format!("interleave = true\nafter = \"stores\"\n{store}"));
     expect(&mut cluster, 30, "22-");
 }
 
 #[test]
 fn an_instance_that_starts_with_the_change_has_the_first_turn() {
-    let mut cluster = Cluster::idle(THREE, &clone(1, "clone-max = 2\n"));
+    let mut cluster = Cluster::idle(THREE, &clone(1, "replicas = 2\n"));
     change(&mut cluster, &clone(2, ""));
     expect(&mut cluster, 5, "112");
     expect(&mut cluster, 30, "222");
@@ -234,7 +234,7 @@ fn the_old_primary_returns_if_the_new_release_cannot_be_promoted() {
 
 #[test]
 fn a_spare_node_replaces_a_failed_instance_with_the_old_definition_each_time() {
-    let (mut cluster, _) = rolling(0, "clone-max = 2\n");
+    let (mut cluster, _) = rolling(0, "replicas = 2\n");
     expect(&mut cluster, 60, "-11");
     cluster.change("gamma", ControlRequest::Cleanup { resource: None, node: None });
     expect(&mut cluster, 60, "1-1");
@@ -415,13 +415,13 @@ fn the_primary_stays_if_its_successors_fall_behind_during_the_move() {
 
 #[test]
 fn an_instance_restarts_on_its_node_although_the_transition_is_dropped() {
-    let mut cluster = Cluster::idle(THREE, &clone(1, "clone-max = 2\n"));
+    let mut cluster = Cluster::idle(THREE, &clone(1, "replicas = 2\n"));
     for mode in [Some(NodeMode::Standby), None] {
         cluster.change("gamma", node_mode("alpha", mode));
         expect(&mut cluster, 5, "-11");
     }
     cluster.hanging.insert("stop many".to_owned());
-    change(&mut cluster, &clone(2, "clone-max = 2\n"));
+    change(&mut cluster, &clone(2, "replicas = 2\n"));
     cluster.change("gamma", super::cluster::target_role("all", config::TargetRole::Started));
     cluster.hanging.clear();
     expect(&mut cluster, 60, "-22");
@@ -445,7 +445,7 @@ fn a_cleanup_does_not_skip_the_turn_of_a_node_in_maintenance_mode() {
 fn new_instances_get_the_new_definition_although_they_wait_for_a_removed_resource() {
     let first = service("disk") + "[[order]]\nfirst = 'disk'\nthen = 'many'\n";
     let single = clone(1, "").replace("[clones.all]\nresource = \"many\"\n", "");
-    for old in [single, clone(1, "clone-max = 1\n")] {
+    for old in [single, clone(1, "replicas = 1\n")] {
         let mut cluster = Cluster::idle(THREE, &(old + &first));
         cluster.hanging.insert("stop disk".to_owned());
         change(&mut cluster, &clone(2, ""));

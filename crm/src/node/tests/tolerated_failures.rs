@@ -366,7 +366,7 @@ fn only_a_dormant_service_waits_for_a_node_in_maintenance() {
 
 #[test]
 fn a_precautionary_stop_ends_a_surplus_instance() {
-    for limit in ["", "clone-max = 2"] {
+    for limit in ["", "replicas = 2"] {
         let clone = service("many") + "tolerated-failures = 2\n[clones.all]\nresource = 'many'\navoid = ['beta']\n";
         let mut cluster = Cluster::idle(THREE, &format!("{clone}{limit}\n"));
         let before = cluster.running.clone();
@@ -386,7 +386,7 @@ fn a_limit_is_lowered_only_when_no_check_can_hide_a_surplus_instance() {
     cluster.change_file("beta", &format!("{clone}managed = false\n"));
     cluster.change("beta", cleanup(None));
     cluster.rest("beta");
-    let lower = format!("{clone}clone-max = 1\n");
+    let lower = format!("{clone}replicas = 1\n");
     let reply = format!("{:?}", cluster.ask("beta", ControlRequest::apply(file(THREE, &lower), None)));
     assert!(reply.contains("its state on beta is unknown") && reply.contains("first manage it"), "{reply}");
     for text in [&clone, &lower] {

@@ -420,7 +420,7 @@ fn a_surplus_instance_is_stopped_after_an_interrupted_operation() {
     let many = "[resources.many]\nagent = \"ocf:test:Device\"\n";
     let never = NO_PROBE.replace("vm", "all").replace("beta", "gamma");
     for (options, left) in [("", 0), ("", 2), (&never, 2), ("globally-unique = true\n", 2)] {
-        let clone = |max| format!("{many}[clones.all]\nresource = \"many\"\nclone-max = {max}\n{options}");
+        let clone = |max| format!("{many}[clones.all]\nresource = \"many\"\nreplicas = {max}\n{options}");
         for action in ["start", "stop"] {
             let mut cluster = Cluster::new(THREE, &file(THREE, &clone(3)));
             let name = if options.contains("unique") { "many:2" } else { "many" };
@@ -472,7 +472,7 @@ fn a_file_that_would_hide_a_migration_is_refused() {
         MACHINE.to_owned() + NO_PROBE,
         MACHINE.replace("Machine", "Other"),
         format!("{MACHINE}params.ip = 2\n"),
-        format!("{MACHINE}[clones.all]\nresource = \"vm\"\nclone-max = 1\n"),
+        format!("{MACHINE}[clones.all]\nresource = \"vm\"\nreplicas = 1\n"),
         String::new(),
     ] {
         let (mut cluster, ..) = on_its_way();

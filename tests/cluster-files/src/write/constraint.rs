@@ -1,6 +1,5 @@
 //! Constraints between units and nodes, in short forms or as tables of their own.
 
-use super::place::TRUE_RULE;
 use super::{Writer, unit_table};
 use crate::draw::draw_some;
 use crate::intent::{Role, Unit};
@@ -90,7 +89,6 @@ impl Writer<'_> {
                 }
                 if way == 2 {
                     table.set("kind", quoted("mandatory"));
-                    table.set("lifetime", quoted(TRUE_RULE));
                     table.set("symmetrical", "true");
                 }
             }
@@ -129,7 +127,6 @@ impl Writer<'_> {
                 }
                 if way == 2 {
                     table.set("score", quoted("mandatory"));
-                    table.set("lifetime", quoted(TRUE_RULE));
                 }
             }
         }
@@ -162,11 +159,10 @@ impl Writer<'_> {
             _ => table.set("resource", quoted(&name)),
         }
         match way {
-            4 => {
+            4 | 5 => {
                 table.set("rule", rule);
                 table.set("score", text);
             }
-            5 => table.add("rules", inline([("rule", rule), ("score", text)].into_iter())),
             _ => {
                 table.set("node", quoted(node));
                 table.set("score", text);
@@ -189,17 +185,10 @@ impl Writer<'_> {
 
     /// Allows promotion on all nodes. Agents do this with scores of their own.
     fn write_promotion(&mut self, unit: &Unit) {
-        let in_rule = self.rng.bool();
-        let rule = ("rule", quoted("defined #uname"));
         let table = self.file.entry("location");
         table.set("resource", quoted(&unit.name));
-        if in_rule {
-            let entry = [rule, ("score", "10".to_owned()), ("role", quoted("promoted"))];
-            table.add("rules", inline(entry.into_iter()));
-        } else {
-            table.set(rule.0, rule.1);
-            table.set("score", "10");
-            table.set("role", quoted("promoted"));
-        }
+        table.set("rule", quoted("defined #uname"));
+        table.set("score", "10");
+        table.set("role", quoted("promoted"));
     }
 }

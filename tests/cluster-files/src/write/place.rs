@@ -35,8 +35,6 @@ pub(super) enum Form {
     WeakSet,
     /// As an option of the table, or in `params`.
     Plain,
-    /// Like `Plain`, but meta attributes are in the table `meta` under their names in Pacemaker.
-    Map,
     /// In a set with a positive score, which takes precedence over plain settings.
     StrongSet,
     /// In a set whose rule never holds.
@@ -47,7 +45,7 @@ pub(super) enum Form {
 pub(super) fn write(table: &mut Table, setting: Setting<'_>, form: Form, value: &str) {
     match form {
         Form::Plain if setting.table == "meta" => table.set(setting.name, value),
-        Form::Plain | Form::Map => table.set_in(setting.table, setting.peer, as_text(value)),
+        Form::Plain => table.set_in(setting.table, setting.peer, as_text(value)),
         _ => table.add("sets", set_entry(setting.table, form, setting.peer, &as_text(value))),
     }
 }
@@ -57,7 +55,7 @@ pub(super) fn set_entry(of: &str, form: Form, name: &str, value: &str) -> String
     let values = inline([(name, value.to_owned())].into_iter());
     let (score, rule) = match form {
         Form::WeakSet => (-5, None),
-        Form::Plain | Form::Map | Form::StrongSet => (5, Some(TRUE_RULE)),
+        Form::Plain | Form::StrongSet => (5, Some(TRUE_RULE)),
         Form::Never => (1_000, Some(FALSE_RULE)),
     };
     let mut entry = vec![("of", quoted(of)), ("score", score.to_string()), ("values", values)];

@@ -113,7 +113,7 @@ impl Writer<'_> {
             let forms: &[Form] = if place.header.starts_with("templates.") {
                 &[Form::WeakSet, Form::Plain]
             } else {
-                &[Form::WeakSet, Form::Plain, Form::Map, Form::StrongSet]
+                &[Form::WeakSet, Form::Plain, Form::StrongSet]
             };
             let form = forms[self.rng.usize(..forms.len())];
             self.write_setting(&place.header, setting, form, value.as_deref().unwrap_or_default());
@@ -122,7 +122,7 @@ impl Writer<'_> {
         for at in 0..wanted.len() {
             let Some(value) = &wanted[at] else { continue };
             if effective[at].as_ref() != Some(value) || self.one_in(4) {
-                let form = [Form::Plain, Form::Plain, Form::Map, Form::StrongSet][self.rng.usize(..4)];
+                let form = [Form::Plain, Form::Plain, Form::StrongSet][self.rng.usize(..3)];
                 self.write_setting(&own_table(self.services[at]), setting, form, value);
             }
             if self.one_in(12) {
@@ -135,7 +135,7 @@ impl Writer<'_> {
 
     /// Writes a setting to a table. The sets of `[defaults.resource]` are in `[defaults]`.
     fn write_setting(&mut self, header: &str, setting: Setting<'_>, form: Form, value: &str) {
-        let is_set = !matches!(form, Form::Plain | Form::Map);
+        let is_set = form != Form::Plain;
         if header == "defaults.resource" && is_set {
             let set = set_entry("resource", form, setting.peer, &as_text(value));
             self.file.table("defaults").add("sets", set);

@@ -4,8 +4,8 @@
 
 use super::{Cluster, TopResource, chance, random_item};
 use super::{
-    attribute, digest, health, lock, maintenance, member, migration, parameter, rule, set, stop, template, ticket,
-    topology, utilization, variation,
+    attribute, digest, health, maintenance, member, migration, parameter, rule, set, stop, template, ticket, topology,
+    utilization, variation,
 };
 use crate::element::Element;
 use fastrand::Rng;
@@ -22,7 +22,7 @@ struct Feature {
     add: AddFeature,
 }
 
-const FEATURES: [Feature; 16] = [
+const FEATURES: [Feature; 15] = [
     Feature { word: "ticket", stream: 1, percent: 6, add: ticket::add },
     Feature { word: "set", stream: 2, percent: 6, add: set::add },
     Feature { word: "template", stream: 3, percent: 5, add: template::add },
@@ -33,7 +33,6 @@ const FEATURES: [Feature; 16] = [
     Feature { word: "topology", stream: 8, percent: 6, add: topology::add },
     Feature { word: "utilization", stream: 9, percent: 5, add: utilization::add },
     Feature { word: "migration", stream: 10, percent: 4, add: migration::add },
-    Feature { word: "lock", stream: 11, percent: 3, add: lock::add },
     Feature { word: "stop", stream: 15, percent: 8, add: stop::add },
     Feature { word: "member", stream: 16, percent: 8, add: member::add },
     Feature { word: "parameter", stream: 18, percent: 6, add: parameter::add },

@@ -42,7 +42,7 @@ pub(super) fn add(rng: &mut Rng, cluster: &Cluster, cib: &mut Element) {
     }
     for (name, values, percent) in [
         ("stonith-action", ["off", "reboot"], 30),
-        ("concurrent-fencing", ["true", "false"], 30),
+        ("stonith-timeout", ["60s", "120s"], 30),
         ("priority-fencing-delay", ["15s", "60s"], 15),
     ] {
         if chance(rng, percent) {

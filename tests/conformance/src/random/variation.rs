@@ -84,15 +84,15 @@ const RESOURCES: &[Variation] = &[
     meta(is_service, "migration-threshold", &["1"]),
     meta(is_service, "resource-stickiness", &["100", "INFINITY"]),
     meta(is_service, "critical", &["false"]),
-    meta(is_service, "restart-type", &["restart"]),
+    meta(is_service, "priority", &["10"]),
     meta(|it| it.name == "group", "ordered", &["false"]),
     meta(|it| it.name == "group" && it.get("id").ends_with("group"), "collocated", &["false"]),
     meta(|it| it.name == "clone", "promoted-node-max", &["2"]),
     attribute(|it| it.name == "docker", "replicas-per-host", &["1", "2"]),
     property("have-watchdog", &["true"]),
     property("stonith-watchdog-timeout", &["10s"]),
-    property("stop-orphan-actions", &["false"]),
-    property("enable-startup-probes", &["false"]),
+    property("start-failure-is-fatal", &["false"]),
+    property("startup-fencing", &["false"]),
 ];
 
 const CONSTRAINTS: &[Variation] = &[

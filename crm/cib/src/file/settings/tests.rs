@@ -45,7 +45,10 @@ fn a_limit_of_instances_is_the_widest_that_may_hold() {
     assert_eq!(clone(&format!("{promotable}promoted-max = 2\n{sets}")).definitions.promoted_max(&id("db")), 3);
     assert!(clone("").definitions.may_run_everywhere(&id("db")));
     assert!(!clone("globally-unique = true").definitions.may_run_everywhere(&id("db")));
-    assert!(!clone("clone-node-max = 2").definitions.may_run_everywhere(&id("db")), "several on a node are not alike");
+    assert!(
+        !clone("replicas-per-node = 2").definitions.may_run_everywhere(&id("db")),
+        "several on a node are not alike"
+    );
     let sets = format!("sets = [{{ of = \"meta\", values = {{ globally-unique = \"true\" }}, {RULE} }}]");
     assert!(!clone(&sets).definitions.may_run_everywhere(&id("db")), "they may be different");
     assert!(!cib(&format!("[resources.db]\n{DUMMY}")).definitions.may_run_everywhere(&id("db")));

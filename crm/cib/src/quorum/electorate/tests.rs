@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 /// Replaces the cluster file by one in which alpha is a vote-only node.
 fn alpha_only_votes(cib: &mut Cib) {
-    let text = cib.durable.text.replace("\"10.0.0.1\"]", "\"10.0.0.1\"]\nrole = \"arbiter\"");
+    let text = cib.durable.text.replace("\"10.0.0.1\"]", "\"10.0.0.1\"]\nrole = \"vote-only\"");
     let config = config::parse(&text).config.unwrap();
     *cib = cib.with_config(text, config.into());
     assert!(cib.cluster().is_vote_only(&node("alpha")));

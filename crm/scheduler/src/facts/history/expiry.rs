@@ -4,7 +4,6 @@
 //! Valid results of probes never expire, even if another one was expected, because they show the actual state.
 
 use super::outcome::{Outcome, Verdict, classify, code, is_probe};
-use super::replay::is_successful_start_or_stop;
 use crate::facts::failure;
 use crate::facts::operation::{self, OnFail};
 use crate::facts::{Facts, digest};
@@ -25,9 +24,6 @@ pub(super) fn check_expiry(
     let failed = matches!(outcome.verdict, Verdict::Failed | Verdict::FailedHere | Verdict::FailedEverywhere);
     // A missing agent is not a temporary failure.
     let forgettable = (outcome.masked || failed) && op.status != OperationStatus::NotInstalled;
-    // Without probes, only a stop can make the state certain again.
-    let is_over = || history.operations.iter().any(|it| it.call > op.call && is_successful_start_or_stop(it));
-    let forgettable = forgettable && (facts.options.startup_probes || is_over());
     let timeout = timeout_ms(facts, resource, Some(history));
     let changed = op.last_change.filter(|_| timeout > 0);
     let Some(ends) = changed.map(|changed| changed.saturating_mul(1000).saturating_add(timeout)) else { return false };

@@ -65,15 +65,10 @@ pub(super) fn add_primitive(facts: &mut Facts<'_>, history: &ResourceHistory) ->
     let stops = operations.filter(|operation| operation.name == "stop").cloned().collect();
     let made = tree::add_removed(facts, history.id.clone(), (*history.agent).clone());
     facts.resources[made.at()].definition_mut().operations = stops;
-    let unmanaged = match facts.options.stop_removed_resources {
-        _ if with_clone => Some("its clone is unmanaged"),
-        true => None,
-        false => Some("removed resources are unmanaged"),
-    };
     let resource = &mut facts.resources[made.at()];
-    if unmanaged.is_some() {
+    if with_clone {
         resource.managed = false;
-        resource.definition_mut().meta.unmanaged_reason = unmanaged;
+        resource.definition_mut().meta.unmanaged_reason = Some("its clone is unmanaged");
     } else {
         resource.next_role = Some((Role::Stopped, Reason::NotConfigured.into()));
     }

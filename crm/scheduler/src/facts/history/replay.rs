@@ -334,12 +334,6 @@ impl<'a> Replay<'_, 'a> {
     }
 }
 
-/// Returns `true` for an operation after which the state of the resource is certain.
-pub(super) fn is_successful_start_or_stop(op: &OperationHistory) -> bool {
-    matches!(op.name, OperationName::Start | OperationName::Stop)
-        && outcome::classify(op, true).verdict == Verdict::Fine
-}
-
 /// Returns the severity of a reaction. Only the most severe one in a history is applied.
 pub(super) fn severity(on_fail: OnFail) -> u8 {
     match on_fail {

@@ -302,10 +302,6 @@ fn histories_of_removed_resources_make_removed_resources() {
     assert!(facts[gone].removed && facts[gone].managed && facts[gone].on == [N1]);
     assert_eq!(facts[gone].forget.len(), 2);
     assert!(facts.failures.get(gone, N1).is_some_and(|count| count.clear.is_some()));
-    let world = World(world.0).property("stop-orphan-resources", "false");
-    let facts = facts::read(&world.0);
-    let gone = facts.all_resources().find(|&at| facts[at].id == "gone").expect("it has a history");
-    assert!(!facts[gone].managed);
 }
 
 #[test]
@@ -359,14 +355,6 @@ fn a_migration_that_failed_may_have_left_it_on_both_nodes() {
     let world = World::db(&[]).history(0, "db", to).history(1, "db", vec![migration(call(1, "migrate_from", 1))]);
     let facts = facts::read(&world.0);
     assert!(db(&facts).failed && db(&facts).on.contains(&N1) && db(&facts).on.contains(&N2));
-}
-
-#[test]
-fn a_lock_holds_what_ran_on_a_node_that_leaves() {
-    let mut world = World::db(&[]).property("shutdown-lock", "true").history(0, "db", vec![call(1, "start", 0)]);
-    world.0.status[0].shutdown = Some(NOW_S);
-    let facts = facts::read(&world.0);
-    assert_eq!((db(&facts).lock, db(&facts).lock_since), (Some(N1), Some(NOW_S)));
 }
 
 #[test]

@@ -223,3 +223,21 @@ fn run_simulation(mut command: Command, seeds: u64) -> Result<Option<(String, St
         None => bail!("the simulation did not run:\n{text}\n{}", String::from_utf8_lossy(&output.stderr)),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{ANSWERS, FILES, PLANNED, RINGS, later_release, replication, root};
+
+    /// The runs that change this code are too long for CI.
+    #[test]
+    fn the_code_of_each_planted_bug_exists_once() {
+        let lists = [RINGS, FILES, PLANNED, ANSWERS].map(|it| (it.sources, it.mutants));
+        let mutants = lists.into_iter().chain([("", later_release::CHANGES)]).flat_map(|(sources, mutants)| {
+            mutants.iter().map(move |mutant| (root().join(sources).join(mutant.file), mutant.from))
+        });
+        let rules = replication::RULES.iter().flat_map(|rule| rule.patches).map(|it| (root().join(it.0), it.1));
+        let count = |path: &_, code| std::fs::read_to_string(path).unwrap_or_default().matches(code).count();
+        let outdated: Vec<_> = mutants.chain(rules).filter(|(path, code)| count(path, *code) != 1).collect();
+        assert!(outdated.is_empty(), "adapt the lists in xtask/src/mutants: {outdated:#?}");
+    }
+}

@@ -45,6 +45,10 @@ enum Part {
     Dependencies,
 }
 
+/// Selection of all packages that have no part of their own.
+const OTHER_PACKAGES: &str = "--workspace --exclude=paceline-world --exclude=paceline-ring-tests --exclude=paceline-soak \
+    --exclude=paceline-scheduler-tests --exclude=paceline-conformance --exclude=paceline-e2e";
+
 /// Arguments of cargo.
 type Step = Vec<&'static str>;
 
@@ -57,7 +61,7 @@ impl Part {
         let e2e = |filter: &[&'static str]| test("-p paceline-e2e", filter);
         let line = |words: &'static str| words.split(' ').collect();
         match self {
-            Part::Units => vec![test("-p paceline-crm -p paceline-certificates -p paceline-cli", &[])],
+            Part::Units => vec![test(OTHER_PACKAGES, &[])],
             Part::World => vec![test("-p paceline-world", &["--skip=is detected by"])],
             Part::PlantedBugs => vec![test("-p paceline-world", &["is detected by"])],
             Part::Rings => vec![test("-p paceline-ring-tests -p paceline-soak", &[])],

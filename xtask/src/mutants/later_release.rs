@@ -5,7 +5,7 @@ use super::{Mutant, mutant, replace_once, update_copy};
 use crate::workspace::{cargo, e2e, root, target_directory};
 use anyhow::{Context, Result, ensure};
 
-const CHANGES: &[Mutant] = &[
+pub(super) const CHANGES: &[Mutant] = &[
     mutant("name", "membership/src/version.rs", r#"env!("CARGO_PKG_VERSION").to_owned()"#, r#""later".to_owned()"#),
     mutant("protocol version", "membership/src/version.rs", "oldest: 7, newest: 7", "oldest: 7, newest: 8"),
     mutant(

@@ -7,11 +7,11 @@ use std::path::Path;
 use std::time::Instant;
 
 /// Rule that is switched off.
-struct Rule {
+pub(super) struct Rule {
     /// Number in `docs/design/durability.md`, and the wrong behavior.
     name: &'static str,
     /// File, original code, and its replacement, in which `OFF` is `true` while the rule is off.
-    patches: &'static [(&'static str, &'static str, &'static str)],
+    pub(super) patches: &'static [(&'static str, &'static str, &'static str)],
     detector: Detector,
 }
 
@@ -28,7 +28,7 @@ enum Detector {
 /// Maximum number of worlds until a violation.
 const MAX_WORLDS: u64 = 300;
 
-const RULES: &[Rule] = &[
+pub(super) const RULES: &[Rule] = &[
     Rule {
         name: "1: a node starts a service before its return is stored",
         patches: &[(
@@ -49,12 +49,20 @@ const RULES: &[Rule] = &[
     },
     Rule {
         name: "2: tickets survive a full stop",
-        patches: &[("crm/cib/src/replication/generation.rs", "tickets.clear()", "tickets.retain(|_, _| OFF)")],
+        patches: &[(
+            "crm/cib/src/replication/generation.rs",
+            "self.lose_tickets();",
+            "if !OFF { self.lose_tickets(); }",
+        )],
         detector: Detector::Model("model::three_nodes", "1 2 Ticket FullStop"),
     },
     Rule {
         name: "2: an incomplete status of a remote node is trusted",
-        patches: &[("crm/cib/src/replication/joining.rs", "|_| !is_complete", "|_| !OFF && !is_complete")],
+        patches: &[(
+            "crm/cib/src/replication/joining.rs",
+            "{\n            if !is_complete",
+            "{ if !OFF && !is_complete",
+        )],
         detector: Detector::Model("model::remote_node", "1 2 Service Reboot Deaf"),
     },
     Rule {
@@ -104,7 +112,7 @@ const RULES: &[Rule] = &[
     },
     Rule {
         name: "2: old definitions on remote nodes are forgotten",
-        patches: &[("crm/cib/src/replication/joining.rs", "if !is_complete {", "if !OFF && !is_complete {")],
+        patches: &[("crm/cib/src/replication/joining.rs", "has_quorum();\n        if", "has_quorum(); if !OFF &&")],
         detector: Detector::Test("a_service_that_another_resource_takes_over"),
     },
     Rule {
@@ -195,11 +203,7 @@ const RULES: &[Rule] = &[
     },
     Rule {
         name: "5: forced quorum keeps the tickets",
-        patches: &[(
-            "crm/cib/src/quorum/forced.rs",
-            "self.durable.overrides.tickets.clear();",
-            "self.durable.overrides.tickets.retain(|_, _| OFF);",
-        )],
+        patches: &[("crm/cib/src/quorum/forced.rs", "self.lose_tickets();", "if !OFF { self.lose_tickets(); }")],
         detector: Detector::Test("forced_quorum_does_not_revive"),
     },
     Rule {

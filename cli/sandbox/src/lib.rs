@@ -13,9 +13,9 @@
 //! ```
 //!
 //! [`client::sandbox`]: files; [`adapt`]: changes to the cluster file; [`machine`]: power supply; `processes`:
-//! killing all processes of a node; [`switch`]: network; [`fence`]: fence agent; `protocol`: protocol between the processes;
-//! [`launch`]: start and stop. Each power supply is a separate process, so a simulated power failure kills exactly the
-//! processes that a real one would end.
+//! killing all processes of a node; [`switch`]: network; [`fence`]: fence agent; `protocol`: protocol between the
+//! processes; [`launch`]: start and stop. Each power supply is a separate process, so a simulated power failure kills
+//! exactly the processes that a real one would end.
 
 pub mod adapt;
 mod addresses;

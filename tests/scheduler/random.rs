@@ -14,6 +14,7 @@ use libtest_mimic::{Failed, Trial};
 use resource_agents::Outcome;
 use std::collections::BTreeSet;
 use std::fmt::Write;
+use test_depth::Depth;
 
 /// Number of clusters in a normal run, and at night.
 const CLUSTERS: [u64; 2] = [400, 4000];
@@ -51,7 +52,7 @@ pub(crate) fn trials() -> Vec<Trial> {
 
 /// Returns the tests that measure CPU time. They run alone, and before other tests have used the memory of the process.
 pub(crate) fn timed_trials() -> Vec<Trial> {
-    vec![Trial::test("random/large_costs_little_more", check_cost_growth)]
+    vec![Depth::Ci("needs an optimised build").trial("random/large_costs_little_more", check_cost_growth)]
 }
 
 struct RandomCluster {

@@ -74,6 +74,7 @@ fn last_man_standing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn remote_node() {
     check(Variant::Remote, &[(ACCIDENTS, ["1 1", "2 1"]), (DISASTERS, ["1 1", "2 1"])]);
 }

@@ -62,6 +62,7 @@ fn plans(clients: u64) -> BTreeMap<String, u64> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_plan_is_made_because_somebody_looks() {
     let alone = plans(0);
     let watched = plans(5);

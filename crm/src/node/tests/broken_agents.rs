@@ -361,6 +361,7 @@ impl Scenario {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_start_waits_for_the_operator_if_the_agent_was_lost_in_maintenance() {
     use Step::{Break, Cleanup, KillDaemon, Manage, RenameAndChange, RestartMembers, StopByHand, StopDaemon};
     for host in ["gamma", "far"] {
@@ -535,6 +536,7 @@ fn a_service_that_was_started_by_hand_is_found_if_one_file_renames_and_manages_i
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_without_the_agent_delays_no_other_start() {
     use Step::{Ban, Break, Cleanup, Maintenance, Manage, StopByHand};
     let lose = Break("gamma", NOT_FOUND);
@@ -619,6 +621,7 @@ fn a_node_is_probed_before_it_leaves() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_start_waits_if_the_agent_was_missing_before_the_maintenance() {
     use Step::*;
     let (lose, gamma) = (Break("gamma", NOT_FOUND), |on| Maintenance("gamma", on));

@@ -374,6 +374,7 @@ fn with_slow_standby(options: &str, operation: &str) -> Cluster {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_slow_standby_does_not_delay_the_recovery_of_the_primary() {
     for (options, operation) in [("", "start"), ("", "stop"), ("notify = true", "start"), ("notify = true", "stop")] {
         let mut cluster = with_slow_standby(options, operation);

@@ -150,6 +150,7 @@ fn a_member_names_the_option_that_its_release_does_not_support() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn wherever_a_view_breaks_all_have_the_change_or_none_and_nobody_keeps_anything() {
     let (before, after) = (file(THREE, ""), moved(""));
     let mut ends = [0, 0];

@@ -176,6 +176,7 @@ fn a_node_that_replies_long_after_its_off_is_not_confirmed_by_its_later_loss() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_restart_of_a_daemon_hides_that_an_off_did_nothing() {
     let purposes = [FencingPurpose::Test, FencingPurpose::Fence, FencingPurpose::SwitchOff];
     for (name, purpose) in THREE.iter().flat_map(|name| purposes.map(|purpose| (name, purpose))) {

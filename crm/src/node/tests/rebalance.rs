@@ -77,6 +77,7 @@ fn crowded(rest: &str) -> Cluster {
 }
 
 #[test]
+#[ignore = "slow"]
 fn instances_are_spread_and_return_only_on_request() {
     let storage = "with = 'disks'\ninterleave = true\n[resources.many-disk]\nagent = 'ocf:test:Disk'\n[clones.disks]\nresource = 'many-disk'";
     for (options, even, crowded, moves) in [

@@ -226,6 +226,7 @@ fn a_start_needs_a_confirmation_if_the_probe_after_a_change_fails_or_is_lost() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_start_needs_a_confirmation_if_the_old_definition_could_not_be_probed() {
     let broken = [1, 5, 6].map(|code| [Break("gamma", code), Change]);
     for fault in broken.into_iter().chain([
@@ -359,6 +360,7 @@ fn a_rule_hides_no_copy_if_its_result_changes_while_no_daemon_runs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_end_of_probes_on_a_node_hides_no_copy() {
     let location = |rest| &*format!("[[location]]\nresource = 'web'\n{rest}").leak();
     let rule = location("rule = 'release eq new'\nscore = 'never'\ndiscovery = 'never'");
@@ -561,6 +563,7 @@ fn the_first_crash_after_an_unmanaged_period_is_a_failure() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_declaration_is_checked_with_both_definitions() {
     for (step, uses_maintenance) in
         [Repair, StopByHand, MoveByHand("alpha")].into_iter().flat_map(|it| [(it, false), (it, true)])

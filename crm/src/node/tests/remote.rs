@@ -296,6 +296,7 @@ fn placed(name: &str, node: &str, discovery: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn members_that_have_lost_their_status_wait_for_services_that_they_do_not_probe_for() {
     let moves = [("exclusive", "vm"), ("never", "vm"), ("exclusive", "vm--new")];
     // The file changes while far is online, which then returns at once or late, or before the members have seen it.

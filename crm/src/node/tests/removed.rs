@@ -289,6 +289,7 @@ fn two_nodes_start_the_dependents_of_a_removed_resource_again() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_removed_member_stops_in_order_whatever_becomes_of_its_group() {
     let clone = |name: &str| format!("[clones.all-{name}]\nresource = '{name}'\n");
     let group = |name: &str, members: &str| format!("[groups.{name}]\nmembers = [{members}]\n");

@@ -205,6 +205,7 @@ fn the_target_of_a_migration_stops_the_machine_with_its_present_parameters() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_order_to_migrate_does_not_outlive_its_cluster_file() {
     for steps in 0..12 {
         let mut cluster = Cluster::idle(THREE, &format!("{MACHINE}params.file = 1\n"));

@@ -2,8 +2,8 @@
 # Cargo starts each program through this script (.cargo/config.toml), so that Ctrl-C leaves no process and no file of
 # `cargo test` or of the demo behind. Their services detach from the terminal, as real ones do.
 case "$*" in
-    # Ignored tests create namespaces and mounts, which only they can remove.
-    *" --ignored"* | *" --include-ignored"*) exec "$@" ;;
+    # As root, ignored tests create namespaces and mounts, which only they can remove.
+    *" --ignored"* | *" --include-ignored"*) [ "$(id -u)" != 0 ] || exec "$@" ;;
     */debug/deps/* | */debug/xtask\ demo*) ;;
     *) exec "$@" ;;
 esac

@@ -30,7 +30,7 @@ struct Sandbox {
 
 impl Sandbox {
     fn up(guard: bool) -> (Sandbox, Option<std::process::Child>) {
-        let home = tempfile::Builder::new().prefix("pl").tempdir_in("/tmp").unwrap();
+        let home = tempfile::Builder::new().prefix("pl").tempdir().unwrap();
         let daemon = home.path().join("daemon.sh");
         fs::write(&daemon, DAEMON).unwrap();
         fs::set_permissions(&daemon, fs::Permissions::from_mode(0o755)).unwrap();

@@ -39,6 +39,7 @@ pub fn build() -> Result<(), String> {
 }
 
 fn run_cargo() -> Result<(), String> {
+    println!("building the programs, if they have changed ...");
     let built = build_directory();
     let (target, profile) = built.parent().zip(built.file_name()).ok_or("this program is not in a target directory")?;
     let mut cargo = Command::new(env!("CARGO"));

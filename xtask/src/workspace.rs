@@ -94,7 +94,7 @@ pub fn build_program(name: &str) -> Result<PathBuf> {
 
 /// Builds `paceline`, `pacelined` and `paceline-arbiter` as they are released. Returns their directory.
 pub fn build_release() -> Result<PathBuf> {
-    println!("building for release (the first time takes about twenty minutes on two cores) ...");
+    println!("building for release (the first time takes about 15 minutes on two cores) ...");
     run_build(&[PROGRAM_PACKAGES.as_slice(), &["--release", "--bins"]].concat())?;
     Ok(target_directory().join("release"))
 }

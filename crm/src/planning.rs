@@ -43,7 +43,7 @@ pub(crate) use ticket::{frozen_at, possibly_frozen, unverified_ticket_risks};
 pub use validation::Validation;
 pub(crate) use validation::needs_validation;
 
-use crate::schedule::{Schedule, TargetPlace, configured_name};
+use crate::schedule::{Details, Schedule, TargetPlace, Wait, Waits, configured_name};
 use cib::Cib;
 use config::{NodeId, NodeMode, ResourceId, Ticket};
 use later::plan_after_stops;
@@ -144,7 +144,7 @@ fn complete_schedule(
     facts: &Facts<'_>,
     answer: answer::Schedule,
 ) -> Result<Schedule, UnsafePlan> {
-    let orders::AuditedPlan { schedule: mut answer, mut graph, held, refused } =
+    let orders::AuditedPlan { schedule: mut answer, mut graph, mut waits, refused } =
         orders::build_graph(situation, facts, answer);
     let refused: Vec<String> = refused.iter().take(MAX_VIOLATIONS).map(ToString::to_string).collect();
     if !refused.is_empty() && answer.is_idle() {
@@ -155,32 +155,22 @@ fn complete_schedule(
         graph = append_graph(graph, rest, |it| removed::is_stop_of_removed(situation.cib, it));
         answer = after;
     }
-    let ends = held.pauses.iter().map(|pause| pause.until_wall_ms);
+    add_blocked_starts(&answer, &mut waits);
+    let ends = waits.all().filter_map(Wait::pause_end);
     Ok(Schedule {
         placement: placement(&answer),
         graph: Arc::new(graph),
         continues: answer.continues,
         reasons: placement_reasons(&answer),
         intended: intended_stops(situation.cib, facts, &answer),
-        blocked_starts: blocked_starts(&answer),
-        wait_reasons: blocked_by_maintenance(&answer).chain(held.blocked).collect(),
         frozen: ticket::planned_freezes(facts, &answer),
         standby: standby_nodes(facts),
-        staying: BTreeMap::new(),
-        after_jobs: BTreeMap::new(),
-        if_managed: BTreeMap::new(),
-        outdated: BTreeMap::new(),
-        unpromoted: BTreeMap::new(),
+        details: Details::default(),
         refused,
         warnings: answer.warnings.iter().filter(|warning| !facts.warnings.contains(warning)).cloned().collect(),
         recheck_wall_ms: answer.recheck_ms.and_then(|at| u64::try_from(at).ok()).into_iter().chain(ends).min(),
-        awaits_disks: held.awaits_disks,
-        ending_jobs: held.ending_jobs,
-        held: held.words,
-        held_resources: held.resources,
-        unprobed: held.unprobed,
+        waits,
         steps: None,
-        pauses: held.pauses,
     })
 }
 
@@ -284,42 +274,33 @@ fn intended_stops(cib: &Cib, facts: &Facts<'_>, answer: &answer::Schedule) -> BT
     }
 }
 
-/// Returns the primitives that wait for a partner or for an impossible action, with their nodes and the reason.
-fn blocked_starts(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
-    let mut waiting: BTreeMap<ResourceId, (Vec<&str>, &Reason)> = BTreeMap::new();
+/// Adds the reasons why the scheduler plans no start of primitives on their target nodes.
+fn add_blocked_starts(answer: &answer::Schedule, waits: &mut Waits) {
+    let mut waiting: BTreeMap<ResourceId, (Vec<String>, &Reason)> = BTreeMap::new();
     for placed in &answer.placements {
         if let Some(reason @ Reason::NoPartner(_)) = placed.because.last()
             && let Some(name) = configured_name(&placed.resource)
         {
-            waiting.entry(name).or_insert((Vec::new(), reason)).0.extend(placed.node.as_deref());
+            waiting.entry(name).or_insert((Vec::new(), reason)).0.extend(placed.node.clone());
         }
     }
-    for change in answer.summary.iter().filter(|it| it.blocked && it.kind == answer::ChangeKind::Start) {
-        if let Some(reason @ Reason::Follows { .. }) = change.because.as_deref()
-            && let Some(name) = change.resource.as_deref().and_then(configured_name)
-        {
-            waiting
-                .entry(name)
-                .or_insert((Vec::new(), reason))
-                .0
-                .extend(change.to.as_deref().or(change.node.as_deref()));
+    for change in &answer.summary {
+        let Some(name) = change.resource.as_deref().and_then(configured_name) else { continue };
+        let is_blocked = change.blocked && change.kind == answer::ChangeKind::Start;
+        match change.because.as_deref() {
+            Some(it @ Reason::FailedInMaintenance { .. }) => {
+                waits.add(Some(name), Wait::FailedInMaintenance(it.clone()))
+            }
+            Some(it @ Reason::Follows { .. }) if is_blocked => {
+                waiting.entry(name).or_insert((Vec::new(), it)).0.extend(change.to.clone().or(change.node.clone()));
+            }
+            _ if is_blocked && answer.is_idle() && !waiting.contains_key(&name) => {
+                waits.add(Some(name), Wait::BlockedBySet)
+            }
+            _ => {}
         }
     }
-    let describe = |(nodes, reason): (Vec<&str>, _)| format!("does not start on {}: {reason}", nodes.join(", "));
-    // A set with `require-all = false` gives no single resource as the reason.
-    let others =
-        answer.summary.iter().filter(|it| it.blocked && it.kind == answer::ChangeKind::Start && answer.is_idle());
-    let others = others.filter_map(|it| configured_name(it.resource.as_deref()?));
-    let others = others.map(|name| (name, "does not start: it waits for other resources or nodes".to_owned()));
-    others.chain(waiting.into_iter().map(|(name, it)| (name, describe(it)))).collect()
-}
-
-/// Returns the primitives that wait because a probe has failed on a node in maintenance mode, with the reason.
-fn blocked_by_maintenance(answer: &answer::Schedule) -> impl Iterator<Item = (ResourceId, String)> {
-    answer.summary.iter().filter_map(|change| {
-        let reason = change.because.as_deref().filter(|it| matches!(it, Reason::FailedInMaintenance { .. }))?;
-        Some((configured_name(change.resource.as_deref()?)?, reason.to_string()))
-    })
+    waiting.into_iter().for_each(|(name, (nodes, it))| waits.add(Some(name), Wait::Blocked(nodes, it.clone())));
 }
 
 /// Returns the scheduler's reasons for the placement of each primitive.

@@ -1,13 +1,16 @@
 //! Target state of the cluster as computed by the DC: placements, ordered actions, and reasons.
 
+mod wait;
+
 pub use api::summary::TargetPlace;
-use config::{JobId, NodeId, ResourceId};
+use config::{NodeId, ResourceId};
 use membership::Incarnation;
 use resource_agents::Operation;
 use scheduler::reason::Reason;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
+pub use wait::{Wait, Waits};
 
 /// Result of the scheduler: complete, immutable, computed from one CIB.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,36 +28,14 @@ pub struct Schedule {
     /// Primitives that run nowhere because an operator wants this: they are disabled, another site has their ticket, or
     /// they must run with or start after such a resource.
     pub intended: BTreeSet<ResourceId>,
-    /// Reasons why resources cannot start on their target nodes: a partner is missing, or a resource cannot stop.
-    pub blocked_starts: BTreeMap<ResourceId, String>,
-    /// Reasons why primitives wait for the stop of another resource, a secret or an operator.
-    pub wait_reasons: BTreeMap<ResourceId, String>,
+    /// Reasons why actions are not in the graph.
+    pub waits: Waits,
     /// Primitives that are unmanaged because a ticket is missing.
     pub frozen: BTreeMap<ResourceId, Freeze>,
     /// Nodes put in standby by `on-fail`.
     pub standby: BTreeSet<NodeId>,
-    /// Reasons why actions must wait.
-    pub held: Vec<String>,
-    /// Primitives with actions that must wait.
-    pub held_resources: BTreeSet<ResourceId>,
-    /// Primitives for whose first probes the stops of others wait.
-    pub unprobed: BTreeSet<ResourceId>,
-    /// `true` if an action waits until a quorum has stored the return of its node.
-    pub awaits_disks: bool,
-    /// Jobs for whose end actions wait, with the numbers of their runs.
-    pub ending_jobs: BTreeMap<JobId, u64>,
-    /// Misplaced resources that cannot be moved now. Filled only if reasons were requested.
-    pub staying: BTreeMap<ResourceId, MisplacedResource>,
-    /// Target nodes that differ when all running jobs have ended. Filled only if reasons were requested.
-    pub after_jobs: BTreeMap<ResourceId, Vec<TargetPlace>>,
-    /// Target nodes that unmanaged clones would have if they were managed. Filled only if reasons were requested.
-    pub if_managed: BTreeMap<ResourceId, Vec<TargetPlace>>,
-    /// Reasons why no instance of a promotable clone is promoted. Filled only if reasons were requested.
-    pub unpromoted: BTreeMap<ResourceId, String>,
-    /// For instances that are unmanaged or in a roll-out: `true` if their definition is not that of the cluster file.
-    pub outdated: BTreeMap<(NodeId, ResourceId), bool>,
-    /// Resources that failed several times in a row and are started again only after a pause.
-    pub pauses: Vec<RestartPause>,
+    /// Explanations for `status`. Filled only if reasons were requested.
+    pub details: Details,
     /// Rules that the plan violated (a bug in the scheduler). The actions concerned and their dependents are left out.
     pub refused: Vec<String>,
     /// Parts of the configuration that cannot be applied, and what is done instead.
@@ -64,6 +45,21 @@ pub struct Schedule {
     pub recheck_wall_ms: Option<u64>,
 }
 
+/// Parts of a schedule that only explain it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Details {
+    /// Misplaced resources that cannot be moved now.
+    pub staying: BTreeMap<ResourceId, MisplacedResource>,
+    /// Target nodes that differ when all running jobs have ended.
+    pub after_jobs: BTreeMap<ResourceId, Vec<TargetPlace>>,
+    /// Target nodes that unmanaged clones would have if they were managed.
+    pub if_managed: BTreeMap<ResourceId, Vec<TargetPlace>>,
+    /// Reasons why no instance of a promotable clone is promoted.
+    pub unpromoted: BTreeMap<ResourceId, String>,
+    /// For instances that are unmanaged or in a roll-out: `true` if their definition is not that of the cluster file.
+    pub outdated: BTreeMap<(NodeId, ResourceId), bool>,
+}
+
 /// Misplaced resource that cannot be moved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MisplacedResource {
@@ -71,30 +67,6 @@ pub struct MisplacedResource {
     pub node: NodeId,
     /// Reason why the resource stays there.
     pub because: String,
-}
-
-/// Delay before the next start of a resource that failed several times in a row.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RestartPause {
-    /// Failed resource.
-    pub resource: ResourceId,
-    /// Node where the resource failed and is started again.
-    pub node: NodeId,
-    /// Number of failures in a row.
-    pub failures: u32,
-    /// Time from the last failure to the next attempt.
-    pub length: Duration,
-    /// End of the pause, milliseconds since 1970.
-    pub until_wall_ms: u64,
-}
-
-impl RestartPause {
-    /// Returns `true` if the cluster counts as busy during the pause. During longer pauses it counts as idle, since the
-    /// resource may never recover.
-    #[must_use]
-    pub(crate) fn is_short(&self) -> bool {
-        self.length <= Duration::from_secs(4)
-    }
 }
 
 /// Actions with their dependencies.

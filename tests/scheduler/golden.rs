@@ -76,7 +76,7 @@ fn check_idle_after(scene: &facts::ClusterState, answer: &crm::schedule::Schedul
         let mut pick = pick;
         let mut state = walk::execute_graph(scene, &answer.graph, &mut pick);
         // Stops that wait for first probes are in the next plan.
-        if !answer.unprobed.is_empty() {
+        if answer.waits.all().any(|it| matches!(it, crm::schedule::Wait::FirstProbe(_))) {
             state = walk::execute_graph(&state, &audited_plan(&state.situation()).graph, &mut pick);
         }
         let again = audited_plan(&state.situation());

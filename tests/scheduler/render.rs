@@ -15,10 +15,10 @@ pub(crate) fn render(schedule: &Schedule) -> String {
     for action in &schedule.graph.actions {
         let _ = writeln!(text, "  {}", render_action(action));
     }
-    if !schedule.held.is_empty() {
+    if !schedule.waits.causes().is_empty() {
         text.push_str("held\n");
     }
-    for held in &schedule.held {
+    for held in schedule.waits.causes() {
         let _ = writeln!(text, "  {held}");
     }
     text.push_str("reasons\n");

@@ -37,6 +37,9 @@ pub enum Passing {
     ExceptPromotion,
 }
 
+/// Operation for which an action waits, with the names of its resource and node.
+pub type Unfinished = (OperationName, String, String);
+
 /// Operation without a result.
 struct PendingOperation {
     resource: ResourceIx,
@@ -60,13 +63,12 @@ impl PendingOperation {
         matches!(self.operation, OperationName::MigrateTo | OperationName::MigrateFrom)
     }
 
-    fn describe(&self, facts: &Facts<'_>) -> String {
-        let (operation, resource) = (self.operation.as_str(), &facts[self.resource].base);
-        format!("{operation} of {resource} on {} has not finished yet", facts[self.node].name)
+    fn describe(&self, facts: &Facts<'_>) -> Unfinished {
+        (self.operation, facts[self.resource].base.clone(), facts[self.node].name.clone())
     }
 }
 
-/// Returns the actions that must wait, by index, with the reason. `answering` contains the nodes that can still report
+/// Returns the actions that must wait, by index, with the cause. `answering` contains the nodes that can still report
 /// results, without nodes that are lost or will be fenced.
 #[must_use]
 pub fn waiting_actions(
@@ -74,7 +76,7 @@ pub fn waiting_actions(
     actions: &[ScheduledAction],
     answering: &BTreeSet<&str>,
     passed: &PassedInstances,
-) -> BTreeMap<usize, String> {
+) -> BTreeMap<usize, Unfinished> {
     let orders = pending_operations(facts, answering, passed);
     if orders.is_empty() {
         return BTreeMap::new();

@@ -9,7 +9,7 @@ use super::unmanaged::{DormantServices, changed_rules};
 use super::{Effect, Member, SchedulerRequest};
 use crate::event_text::describe_decision;
 use crate::preview::rebalance::observation_time;
-use crate::schedule::{Graph, RestartPause, Schedule, performed};
+use crate::schedule::{Graph, Schedule, Wait, performed};
 use crate::shell::Moment;
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};
 use api::event::EventKind;
@@ -146,8 +146,7 @@ impl DcState {
     fn stops_resource(&self, cib: &Cib, job: &Job) -> bool {
         let primitives = cib.definitions.primitives(&job.with);
         let mut operations = self.engine.graph().actions.iter().filter_map(|action| performed(&action.kind));
-        let mut held = self.planned.iter().filter(|_| !self.idle).flat_map(|plan| &plan.held_resources);
-        held.any(|it| primitives.contains(it))
+        self.planned.as_ref().is_some_and(|plan| !self.idle && primitives.iter().any(|it| plan.waits.holds(it)))
             || operations.any(|it| {
                 cib::ends_jobs(it.name) && primitives.iter().any(|name| name.as_str() == it.resource.base_name())
             })
@@ -491,17 +490,16 @@ impl DcState {
             (self.idle, self.planned, self.stale) = (false, Some(Arc::new(schedule)), Some(why));
             return self.plan_after(member, probes);
         }
-        for (job, &number) in &schedule.ending_jobs {
-            member.controller.submit_change(CibChange::Job { job: job.clone(), change: JobChange::Terminate(number) });
+        for wait in schedule.waits.all() {
+            let Wait::Job(job, run) = wait else { continue };
+            member.controller.submit_change(CibChange::Job { job: job.clone(), change: JobChange::Terminate(*run) });
         }
         let recheck = next_recheck(self.wait_end, now, &schedule);
         let quiet = is_quiet(member)
             && self.wait_end.is_none()
-            && !schedule.awaits_disks
-            && schedule.ending_jobs.is_empty()
             && !(member.is_quorate() && member.cib().durable.roll_outs.values().any(RollOut::is_busy))
             && !member.cib().durable.inventory_due.iter().any(|node| member.cib().online_incarnation(node).is_some())
-            && !schedule.pauses.iter().any(RestartPause::is_short);
+            && !schedule.waits.all().any(Wait::is_short);
         let graph = schedule.graph.clone();
         let applied = member.controller.applied_count();
         self.planned = Some(Arc::new(schedule));
@@ -622,9 +620,13 @@ impl DcState {
 
 /// Returns an event for which actions of a plan have waited, if it has happened.
 fn ended_wait(plan: &Schedule, cib: &Cib) -> Option<String> {
-    let has_ended = |(job, number): &(&_, &u64)| cib.jobs().current_run(job).is_none_or(|run| run.number != **number);
-    let job = plan.ending_jobs.iter().find(has_ended).map(|(job, _)| format!("job {job} has ended"));
-    job.or_else(|| (plan.awaits_disks && cib.status.joining.is_empty()).then(|| "nodes have joined".to_owned()))
+    plan.waits.all().find_map(|wait| match wait {
+        Wait::Job(job, run) if cib.jobs().current_run(job).is_none_or(|it| it.number != *run) => {
+            Some(format!("job {job} has ended"))
+        }
+        Wait::Joining(_) if cib.status.joining.is_empty() => Some("nodes have joined".to_owned()),
+        _ => None,
+    })
 }
 
 /// Returns the next time at which the plan may change without an event.

@@ -33,9 +33,9 @@ impl DormantServices {
         let rising = operations.filter(|it| matches!(it.name, OperationName::Start | OperationName::Promote));
         let (rising, mut due) = (BTreeSet::from_iter(rising.map(|it| it.resource.base_name())), BTreeSet::new());
         for name in doubted {
-            let pauses = plan.pauses.iter().any(|it| it.resource.base_name() == name.as_str());
+            let pauses = plan.waits.pause(&name).is_some();
             if !rising.contains(name.as_str()) {
-                if pauses || plan.wait_reasons.contains_key(&name) || !plan.held_resources.contains(&name) {
+                if pauses || plan.waits.obstacle(&name).is_some() || !plan.waits.holds(&name) {
                     let since = *self.0.entry(name.clone()).or_insert(now);
                     due.extend((now - since >= MIN_DORMANT_TIME && has_bystander(cib, &name)).then_some(name));
                 }

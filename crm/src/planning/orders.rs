@@ -1,15 +1,14 @@
 //! Converts a schedule to the graph that the transition engine runs. Each action is complete, so that nodes can run it
 //! without reading the configuration.
 //!
-//! Orders that only a running cluster needs are added before the audit. After it, actions are only left out: those that
-//! must wait (see [`super::hold`]), with all that depend on them. Only [`slow_instances`] removes orders.
+//! Orders that only a running cluster needs are added before the audit, and [`slow_instances`] removes some. After it,
+//! actions are only left out: those that must wait (see [`super::hold`]), with all that depend on them.
 
 use super::call::CallBuilder;
 use super::edge::add_order;
-use super::hold::{self, HeldActions};
 use super::takeover::{Takeovers, operations};
-use super::{Situation, removed, slow_instances};
-use crate::schedule::{Action, ActionId, ActionKind, Graph, configured_name};
+use super::{Situation, hold, removed, slow_instances};
+use crate::schedule::{Action, ActionId, ActionKind, Graph, Waits, configured_name};
 use cib::{Cib, NodeState};
 use config::{NodeId, OperationName};
 use membership::Incarnation;
@@ -27,8 +26,7 @@ use std::time::Duration;
 pub(super) struct AuditedPlan {
     pub(super) schedule: answer::Schedule,
     pub(super) graph: Graph,
-    /// Actions that must wait.
-    pub(super) held: HeldActions,
+    pub(super) waits: Waits,
     /// Violations for which actions were removed.
     pub(super) refused: Vec<Violation>,
 }
@@ -51,17 +49,16 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
     removed::delay_first_probes(situation.cib, &kinds, &takeovers, actions);
     super::guest::add_orders(situation.cib, actions);
     takeovers.add_orders(&kinds, actions);
+    slow_instances::remove_orders(facts, &passed, actions);
 
     let SafeSchedule { mut schedule, refused } = remove_violations(facts.situation, facts, schedule);
     let (kinds, causes) = if refused.is_empty() { (kinds, causes) } else { convert(&schedule) };
     let takeovers = if refused.is_empty() { takeovers } else { Takeovers::find(situation.cib, facts, &kinds) };
     schedule.warnings.extend(takeovers.warnings(&kinds));
-    slow_instances::remove_orders(facts, &passed, &mut schedule.actions);
-    let held = hold::find_held_actions(situation, facts, &schedule, &kinds, &takeovers, &passed);
+    let (held, waits) = hold::find_held_actions(situation, facts, &schedule.actions, &kinds, &takeovers, &passed);
     let mut places: Vec<Option<u32>> = Vec::with_capacity(kinds.len());
     let mut count = 0;
-    for (at, kind) in kinds.iter().enumerate() {
-        let kept = kind.is_ok() && !held.actions.contains(&at);
+    for kept in (0..kinds.len()).map(|at| !held.contains(&at)) {
         places.push(kept.then_some(count));
         count += u32::from(kept);
     }
@@ -75,7 +72,7 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
     }
     let graph = Graph { actions };
     // A graph that contains only marks counts as empty.
-    AuditedPlan { schedule, graph: if graph.is_empty() { Graph::default() } else { graph }, held, refused }
+    AuditedPlan { schedule, graph: if graph.is_empty() { Graph::default() } else { graph }, waits, refused }
 }
 
 /// Finds live migrations back to a node where a stop from an earlier migration is still due. Returns the indices of

@@ -6,9 +6,9 @@
 
 use super::Situation;
 use super::takeover::operations;
-use crate::schedule::{ActionKind, RestartPause};
+use crate::schedule::{ActionKind, Wait};
 use cib::{Activity, Cib, Definition, NodeState};
-use config::{NodeId, OperationName, ResourceId};
+use config::{OperationName, ResourceId};
 use resource_agents::Operation;
 use scheduler::cut::add_consequences;
 use scheduler::facts::Facts;
@@ -16,38 +16,20 @@ use scheduler::schedule::ScheduledAction;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-/// Returns the pauses that delay planned starts and promotions.
-pub(super) fn planned_pauses(
+/// Returns the pause that delays a start or promotion, which is the action with the index `at`.
+pub(super) fn waits_for_pause(
     situation: &Situation<'_>,
     facts: &Facts<'_>,
     actions: &[ScheduledAction],
     kinds: &[Result<ActionKind, String>],
-) -> Vec<RestartPause> {
-    let mut pauses = Vec::new();
-    for (at, operation) in operations(kinds) {
-        let delays_others = || {
-            let mut waiting = BTreeSet::from([at]);
-            add_consequences(facts, actions, &mut waiting);
-            operations(kinds).any(|(at, other)| {
-                waiting.contains(&at)
-                    && (needs_other_instance(situation.cib, operation, other)
-                        || recovers_other_instance(situation, operation, other))
-            })
-        };
-        pauses.extend(
-            pause_before(situation, &operation.node, operation).filter(|it| !pauses.contains(it) && !delays_others()),
-        );
-    }
-    pauses
-}
-
-/// Returns a reason to wait if a pause applies to an action.
-pub(super) fn waits_for_pause(pauses: &[RestartPause], kind: &ActionKind) -> Option<String> {
-    let ActionKind::Perform { node, operation, .. } = kind else { return None };
-    let here =
-        |pause: &&RestartPause| pause.resource == operation.resource && pause.node == *node && brings_up(operation);
-    let pause = pauses.iter().find(here)?;
-    Some(format!("{} failed {} times in a row on {node}; next start after a pause", operation.resource, pause.failures))
+    (at, operation): (usize, &Operation),
+) -> Option<Wait> {
+    let (pause, mut waiting) = (pause_before(situation, operation)?, BTreeSet::from([at]));
+    add_consequences(facts, actions, &mut waiting);
+    let delays_others = operations(kinds).filter(|(at, _)| waiting.contains(at)).any(|(_, other)| {
+        needs_other_instance(situation.cib, operation, other) || recovers_other_instance(situation, operation, other)
+    });
+    (!delays_others).then_some(pause)
 }
 
 /// Returns `true` if `other` promotes an instance of the clone that `start` belongs to, or starts a single service
@@ -73,15 +55,13 @@ fn recovers_other_instance(situation: &Situation<'_>, start: &Operation, other: 
     [start.name, other.name] == [OperationName::Start; 2]
         && other.resource.base_name() == start.resource.base_name()
         && failures.is_some_and(|it| it.awaits_recovery())
-        && pause_before(situation, &other.node, other).is_none()
+        && pause_before(situation, other).is_none()
 }
 
-fn brings_up(operation: &Operation) -> bool {
-    operation.name.brings_up() || operation.name == OperationName::Promote
-}
-
-fn pause_before(situation: &Situation<'_>, node: &NodeId, operation: &Operation) -> Option<RestartPause> {
-    let history = situation.cib.history(node, &operation.resource).filter(|_| brings_up(operation))?;
+fn pause_before(situation: &Situation<'_>, operation: &Operation) -> Option<Wait> {
+    let Operation { resource, node, name, .. } = operation;
+    let history =
+        situation.cib.history(node, resource).filter(|_| name.brings_up() || *name == OperationName::Promote)?;
     let (failures, length) = (history.setbacks.count, history.setbacks.restart_delay());
     let until_wall_ms = history.setbacks.last_wall_ms.saturating_add(u64::try_from(length.as_millis()).ok()?);
     let left = Duration::from_millis(until_wall_ms.saturating_sub(situation.wall_ms));
@@ -90,9 +70,8 @@ fn pause_before(situation: &Situation<'_>, node: &NodeId, operation: &Operation)
         return None;
     }
     let same = !operation.name.brings_up() || history.started.as_ref() == Some(&Definition::of(operation));
-    let pauses = same && !comes_from_lost_node(situation, &operation.resource);
-    let resource = operation.resource.clone();
-    pauses.then(|| RestartPause { resource, node: node.clone(), failures, length, until_wall_ms })
+    let pauses = same && !comes_from_lost_node(situation, resource);
+    pauses.then(|| Wait::Pause { resource: resource.clone(), node: node.clone(), failures, length, until_wall_ms })
 }
 
 fn comes_from_lost_node(situation: &Situation<'_>, resource: &ResourceId) -> bool {

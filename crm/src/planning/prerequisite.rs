@@ -1,7 +1,7 @@
 //! Starts and promotions that wait for a failed, unmanaged resource. The scheduler counts it as started, because it may
 //! be active and gets no actions. But a database must not start on a file system whose probe has failed.
 
-use crate::schedule::{ActionKind, performed};
+use crate::schedule::{ActionKind, Wait, configured_name, performed};
 use cib::{Activity, Cib};
 use config::{Location, NodeId, OperationName, OrderKind, Score};
 use scheduler::constraint::Constraints;
@@ -138,15 +138,12 @@ pub(super) fn avoid_failed_copies(input: &mut Situation, cib: &Cib) {
 }
 
 /// Returns a reason to wait if the action must follow one of the `failed` resources.
-pub(super) fn waits_for_prerequisite(failed: &[FailedPrerequisite<'_>], kind: &ActionKind) -> Option<String> {
+pub(super) fn waits_for_prerequisite(failed: &[FailedPrerequisite<'_>], kind: &ActionKind) -> Option<Wait> {
     let operation = performed(kind)?;
     let FailedPrerequisite { first, node, .. } = failed.iter().find(|it| {
         it.operation == operation.name
             && it.then.contains(&operation.resource.base_name())
             && (!it.has_substitute || it.node == operation.node.as_str())
     })?;
-    Some(format!(
-        "it needs {first}, which has failed on {node} and is unmanaged; correct the cause, then run: paceline resource \
-         cleanup {first}"
-    ))
+    Some(Wait::Prerequisite(configured_name(first)?, NodeId::new(node).ok()?))
 }

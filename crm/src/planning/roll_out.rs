@@ -193,8 +193,8 @@ impl Step<'_> {
     fn obstacle_of_turn(&self, now: &RollOut) -> Option<Obstacle> {
         let related = &self.clone.related;
         // The new definition may be the remedy for a service that keeps failing.
-        let keeps_failing = self.schedule.pauses.iter().any(|it| related.contains(it.resource.base_name()));
-        let held = self.schedule.held_resources.intersection(related).next().filter(|_| !keeps_failing);
+        let keeps_failing = related.iter().any(|it| self.schedule.waits.pause(it).is_some());
+        let held = related.iter().find(|it| !keeps_failing && self.schedule.waits.holds(it));
         let mut turn = self.clone.running.iter().filter(|(id, _)| now.turn.contains(id));
         let unmanaged = turn.clone().find(|(_, it)| !it.is_managed).map(|(id, _)| Obstacle::Unmanaged(id.clone()));
         let is_stuck = now.stage == Stage::Restarting && turn.any(|(_, it)| it.change.is_changed());

@@ -5,7 +5,7 @@ use super::interruption::{action_dependencies, interruptions};
 use crate::event_text;
 use crate::planning::effects::{ended_jobs, operations};
 use crate::planning::{self, Situation};
-use crate::schedule::{ActionKind, Schedule, configured_name, performed};
+use crate::schedule::{ActionKind, Schedule, Wait, configured_name, performed};
 use crate::summary::{fixed_clone_max, is_disabled, is_managed};
 use api::control::{Outage, OutageKind, PlannedAction, PlannedCall, Preview};
 use cib::{Activity, Cib};
@@ -40,6 +40,8 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
     let unmanaged = now.cib.cluster().unmanaged_services(|_| true).into_iter();
     let later = after.cib.cluster();
     let released = unmanaged.filter(|(node, id)| later.is_managed(node, id) && !later.is_unmanaged(node, id));
+    let first_probes =
+        schedule.waits.all().filter_map(|it| if let Wait::FirstProbe(name) = it { Some(name.clone()) } else { None });
     Preview {
         outages: outages(now.cib, after, schedule, &leaving),
         // Without quorum, nothing shows when they end.
@@ -47,11 +49,11 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
         jobs,
         loses_quorum,
         unmonitored: released.filter_map(|(_, id)| configured_name(id.as_str())).collect(),
-        unprobed: schedule.unprobed.clone(),
+        unprobed: first_probes.collect(),
         unknown: schedule
-            .held
-            .iter()
-            .cloned()
+            .waits
+            .causes()
+            .into_iter()
             .chain(work_in_progress(now.cib))
             .chain(delayed_restarts(now))
             .chain(exchanged_instances(after.cib, schedule))
@@ -212,7 +214,9 @@ fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule, leaving: &BTre
         let loses_role = *is_demoted && !is_wanted && places.iter().all(|place| !place.promoted);
         let (kind, because) = match running.iter().find(|node| leaving.contains(*node) && !stops.contains(node)) {
             Some(node) if !is_managed(facts, node, name) => (OutageKind::Stays, format!("it is unmanaged on {node}")),
-            Some(node) if schedule.held.is_empty() => (OutageKind::Stays, format!("its stop on {node} is blocked")),
+            Some(node) if schedule.waits.causes().is_empty() => {
+                (OutageKind::Stays, format!("its stop on {node} is blocked"))
+            }
             _ if shrinks && left == 0 => (OutageKind::Stops, String::new()),
             _ if loses_role && places.iter().all(|place| !after.cib.offers_promotion(name, &place.node)) => {
                 (OutageKind::NoSuccessor, "no other instance offers promotion yet".to_owned())

@@ -6,7 +6,7 @@ use super::forecast::assume_done;
 use super::what_if::run_scheduler;
 use crate::planning::effects::{ended_jobs, loses_places, operations};
 use crate::planning::{self, Situation, append_graph};
-use crate::schedule::{Graph, Schedule, configured_name};
+use crate::schedule::{Graph, Schedule, Wait, configured_name};
 use api::control::{Preview, Refusal};
 use api::{MAX_MOVES, OverrideEdit, RefusedChange};
 use cib::{Activity, Cib};
@@ -125,8 +125,9 @@ impl Rest {
     /// Fails with the reason if the cluster has other work.
     fn new(situation: &Situation<'_>, cib: Cib) -> Result<Rest, String> {
         let plan = run_scheduler(&Situation { cib: &cib, ..*situation }).map_err(|it| it.message)?;
-        let is_busy =
-            !plan.graph.is_empty() || !plan.pauses.is_empty() || cib.status.nodes.online().any(|(_, it)| it.is_busy());
+        let is_busy = !plan.graph.is_empty()
+            || plan.waits.all().any(|it| it.pause_end().is_some())
+            || cib.status.nodes.online().any(|(_, it)| it.is_busy());
         let work = [
             (!cib.durable.overrides.rebalance.is_empty(), "another rebalance is in progress"),
             (
@@ -160,7 +161,8 @@ impl Rest {
     }
 
     fn find_harm(&self, situation: &Situation<'_>, plan: &Schedule) -> Option<String> {
-        if let Some(job) = plan.ending_jobs.keys().chain(ended_jobs(&self.cib, plan).keys()).next() {
+        let awaited = plan.waits.all().find_map(|it| if let Wait::Job(job, _) = it { Some(job) } else { None });
+        if let Some(job) = awaited.or(ended_jobs(&self.cib, plan).keys().next()) {
             return Some(format!("job {job} is running"));
         }
         let demoted = operations(plan).filter(|it| it.name == OperationName::Demote).map(|it| &it.resource);

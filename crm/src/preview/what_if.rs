@@ -29,15 +29,15 @@ pub(crate) fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> 
     let asked: Vec<ResourceId> = nowhere.map(|(name, _)| name).chain(staying.keys()).cloned().collect();
     for (resource, because) in planning::explain(situation, &asked) {
         if let Some(node) = staying.get(&resource).cloned() {
-            schedule.staying.insert(resource, MisplacedResource { node, because });
+            schedule.details.staying.insert(resource, MisplacedResource { node, because });
         } else {
             schedule.reasons.insert(resource, vec![because]);
         }
     }
-    schedule.after_jobs = moves_after_jobs(situation, &schedule);
-    schedule.if_managed = place_unmanaged_clones(situation);
-    schedule.outdated = planning::compare_definitions(situation);
-    schedule.unpromoted = planning::explain_unpromoted(situation, &unpromoted_clones(situation.cib, &schedule));
+    schedule.details.after_jobs = moves_after_jobs(situation, &schedule);
+    schedule.details.if_managed = place_unmanaged_clones(situation);
+    schedule.details.outdated = planning::compare_definitions(situation);
+    schedule.details.unpromoted = planning::explain_unpromoted(situation, &unpromoted_clones(situation.cib, &schedule));
     schedule
 }
 
@@ -210,9 +210,9 @@ fn lasting_wait(moved: &Situation<'_>, schedule: &Schedule, name: &ResourceId, n
     if arrives || is_new || is_on(moved.cib, name, node) {
         return None;
     }
-    let is_idle = pending.is_empty() && schedule.held.is_empty();
-    let stay = schedule.staying.get(name).filter(|_| !schedule.held_resources.contains(name)).map(|it| &it.because);
-    schedule.wait_reasons.get(name).or(stay).cloned().or_else(|| {
+    let is_idle = pending.is_empty() && schedule.waits.causes().is_empty();
+    let stay = schedule.details.staying.get(name).filter(|_| !schedule.waits.holds(name)).map(|it| &it.because);
+    schedule.waits.obstacle(name).map(ToString::to_string).or(stay.cloned()).or_else(|| {
         // The explanation of a clone may concern another instance.
         let is_clone = moved.cib.definitions.may_run_everywhere(name);
         let explain = || planning::explain(moved, std::slice::from_ref(name)).remove(name).filter(|_| !is_clone);
@@ -223,8 +223,9 @@ fn lasting_wait(moved: &Situation<'_>, schedule: &Schedule, name: &ResourceId, n
 
 /// Describes a resource that must follow a move, and cannot.
 fn left_behind(before: &Situation<'_>, moved: &Schedule) -> Option<String> {
-    let known = LazyCell::new(|| run_scheduler(before).map(|it| it.wait_reasons).unwrap_or_default());
-    let (name, why) = moved.wait_reasons.iter().find(|(name, _)| !known.contains_key(*name))?;
+    let known = LazyCell::new(|| run_scheduler(before).map(|it| it.waits).unwrap_or_default());
+    let mut obstacles = moved.waits.resources().filter_map(|name| Some((name, moved.waits.obstacle(name)?)));
+    let (name, why) = obstacles.find(|(name, _)| known.obstacle(name).is_none())?;
     Some(format!("{name} could not follow: {why}"))
 }
 

@@ -38,7 +38,7 @@ pub(crate) fn misplaced_resources(cib: &Cib, schedule: &Schedule) -> BTreeMap<Re
 /// Explains which resources keep nodes from leaving, one sentence for each resource.
 pub(crate) fn leave_obstacles(cib: &Cib, schedule: &Schedule) -> Vec<(NodeId, String)> {
     let leaving = |node: &NodeId| cib.status.nodes.get(node).is_some_and(|status| status.leaving);
-    let stays = schedule.staying.iter().filter(|(_, stay)| leaving(&stay.node));
+    let stays = schedule.details.staying.iter().filter(|(_, stay)| leaving(&stay.node));
     let sentence = |(name, stay): (&ResourceId, &MisplacedResource)| {
         let node = &stay.node;
         let why = &stay.because;

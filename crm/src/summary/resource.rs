@@ -2,7 +2,7 @@
 
 use super::derive::{end_maintenance, has_lasting_effect, is_disabled, is_in_maintenance, is_managed};
 use super::wanted::wanted_instances;
-use crate::schedule::{Freeze, Schedule, TargetPlace};
+use crate::schedule::{Freeze, Schedule, TargetPlace, Wait};
 use api::join_names;
 use api::summary::{InstanceSummary, ResourceCondition, ResourceSummary};
 use cib::{Activity, BlockedResource, Cib, History, InstanceHistory, NodeState};
@@ -115,7 +115,7 @@ fn summarize_instance(
                 || schedule.and_then(|it| it.frozen.get(id.base_name())).is_some_and(|it| it.nodes.contains(node))),
         outdated: cib.status.is_restart_due(id, history)
             || schedule
-                .and_then(|it| it.outdated.get(&(node.clone(), id.clone())).copied())
+                .and_then(|it| it.details.outdated.get(&(node.clone(), id.clone())).copied())
                 .unwrap_or_else(|| cib.durable.roll_outs.values().any(|it| it.is_outdated(id, node))),
     })
 }
@@ -192,21 +192,18 @@ pub(super) fn summarize_resource(
     let unstoppable = unstoppable_note(cib, name, &places);
     let wanted = wanted_instances(cib, now, name, schedule);
     let frozen = schedule.and_then(|it| it.frozen.get(name));
+    let obstacle = schedule.and_then(|it| it.waits.obstacle(name));
     let instances = known.iter().zip(&places).filter_map(|(known, it)| summarize_instance(cib, schedule, known, it));
     let instances = Vec::from_iter(instances);
     let frozen_note = frozen.map(|it| freeze_note(it, &instances));
     ResourceSummary {
         lacks_promoted: promoted.is_empty()
-            && schedule.is_some_and(|it| it.unpromoted.contains_key(name) || it.wait_reasons.contains_key(name))
+            && schedule.is_some_and(|it| it.details.unpromoted.contains_key(name) || obstacle.is_some())
             && wanted.promoted > 0,
         instances,
         wanted,
         planned: schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default(),
-        wait_reason: schedule
-            .and_then(|it| it.wait_reasons.get(name))
-            .or(unverified.as_ref())
-            .or(unstoppable.as_ref())
-            .cloned(),
+        wait_reason: obstacle.map(ToString::to_string).or(unverified.clone()).or(unstoppable.clone()),
         outage: None,
         address: if let AgentRef::Service(Service::Address(it)) = agent { Some(it.to_string()) } else { None },
         unit: if let AgentRef::Service(Service::Unit(it)) = agent { Some(it.clone()) } else { None },
@@ -239,7 +236,7 @@ pub(super) fn summarize_resource(
                 .or_else(|| left_running_note(cib, &active))
                 .or_else(|| not_recovered_note(cib, name, &places))
                 .or_else(|| {
-                    let is_replaced = cib.is_stopping(name) && schedule?.unpromoted.contains_key(name);
+                    let is_replaced = cib.is_stopping(name) && schedule?.details.unpromoted.contains_key(name);
                     is_replaced
                         .then(|| "not promoted until all instances of its old definition have stopped".to_owned())
                 })
@@ -247,9 +244,9 @@ pub(super) fn summarize_resource(
                 .or(frozen_note)
                 .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
-                .or_else(|| Some(format!("must wait: {}", schedule?.wait_reasons.get(name)?)))
+                .or_else(|| Some(format!("must wait: {}", obstacle?)))
                 .or_else(|| status_remark(cib, now, name, &places))
-                .or_else(|| Some(job_note(schedule?.after_jobs.get(name)?, &promoted))),
+                .or_else(|| Some(job_note(schedule?.details.after_jobs.get(name)?, &promoted))),
         },
         nodes: active,
         promoted,
@@ -387,14 +384,12 @@ fn placement_note(
         why.extend(unable.into_iter().map(|(text, nodes)| format!("on {}: {text}", join_names(nodes))));
         return Some(why.join("; "));
     }
-    if let Some(stay) = schedule?.staying.get(name) {
+    if let Some(stay) = schedule?.details.staying.get(name) {
         return Some(stay.because.clone());
     }
-    if let Some(pause) = schedule?.pauses.iter().find(|pause| pause.resource.base_name() == name.as_str()) {
-        let (node, failures, length) = (&pause.node, pause.failures, config::format_duration(pause.length));
-        return Some(format!(
-            "failed {failures} times in a row on {node}; next attempt {length} after the last failure"
-        ));
+    let waits = &schedule?.waits;
+    if let Some(pause) = waits.pause(name) {
+        return Some(pause.to_string());
     }
     // Nothing starts, stops or changes its role where it is unmanaged.
     let can_change = |node: &&NodeId| is_managed(now, node, name);
@@ -419,8 +414,10 @@ fn placement_note(
                     "{node} was lost, and it may still run there; when {node} is off: paceline fencing confirm {node}"
                 )
             }
-            None if let Some(why) = schedule?.blocked_starts.get(name) => why.clone(),
-            None if let Some(why) = schedule?.wait_reasons.get(name) => format!("must wait: {why}"),
+            None if let Some(why) = waits.find(name, |it| matches!(it, Wait::Blocked(..) | Wait::BlockedBySet)) => {
+                why.to_string()
+            }
+            None if let Some(why) = waits.obstacle(name) => format!("must wait: {why}"),
             None => format!("will run on {to}"),
         });
     }
@@ -428,10 +425,10 @@ fn placement_note(
     let differs =
         to.iter().copied().chain(promoted).filter(can_change).any(|it| to.contains(&it) != promoted.contains(it));
     match (differs, to.is_empty()) {
-        (true, false) if let Some(why) = schedule?.wait_reasons.get(name) => Some(format!("must wait: {why}")),
+        (true, false) if let Some(why) = waits.obstacle(name) => Some(format!("must wait: {why}")),
         (true, false) => Some(format!("will be promoted on {}", join_names(to))),
         (true, true) => Some("will be demoted".to_owned()),
-        (false, true) => schedule?.unpromoted.get(name).map(|why| format!("not promoted on any node: {why}")),
+        (false, true) => schedule?.details.unpromoted.get(name).map(|why| format!("not promoted on any node: {why}")),
         (false, false) => None,
     }
 }

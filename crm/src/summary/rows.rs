@@ -2,7 +2,7 @@
 
 use super::resource::summarize_resource;
 use crate::planning::Settings;
-use crate::schedule::Schedule;
+use crate::schedule::{Details, Schedule};
 use api::summary::ResourceSummary;
 use cib::{Cib, Durable, InstanceHistory, NodeStatus, Status};
 use config::ResourceId;
@@ -71,12 +71,12 @@ fn changed_resources<'r>(old: &'r Rows, new: &'r Rows) -> Option<BTreeSet<&'r st
     names.extend(changed_keys(&old.status.unverified, &new.status.unverified));
     if let Some((old, new)) = old.schedule.as_ref().zip(new.schedule.as_ref()).filter(|it| !Arc::ptr_eq(it.0, it.1)) {
         names.extend(changed_keys(&old.placement, &new.placement).chain(changed_keys(&old.reasons, &new.reasons)));
-        names.extend(changed_keys(&old.if_managed, &new.if_managed));
+        names.extend(changed_keys(&old.details.if_managed, &new.details.if_managed));
         names.extend(old.intended.symmetric_difference(&new.intended));
         for it in [old, new] {
-            names.extend(it.staying.keys().chain(it.unpromoted.keys()).chain(it.blocked_starts.keys()));
-            names.extend(it.after_jobs.keys().chain(it.wait_reasons.keys()).chain(it.frozen.keys()));
-            names.extend(it.pauses.iter().map(|it| &it.resource).chain(it.outdated.keys().map(|it| &it.1)));
+            let Details { staying, unpromoted, after_jobs, outdated, .. } = &it.details;
+            names.extend(staying.keys().chain(unpromoted.keys()).chain(after_jobs.keys()).chain(it.frozen.keys()));
+            names.extend(it.waits.resources().chain(outdated.keys().map(|it| &it.1)));
         }
     }
     Some(names.into_iter().map(ResourceId::base_name).collect())

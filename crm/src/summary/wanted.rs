@@ -32,7 +32,7 @@ pub(super) fn wanted_instances(
             now.node_named(node.as_str()).is_some_and(|it| !now[it].standby) && !cib.cluster().is_banned(name, node)
         };
         let mut places = schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default();
-        if let Some(if_managed) = schedule.and_then(|it| it.if_managed.get(name)) {
+        if let Some(if_managed) = schedule.and_then(|it| it.details.if_managed.get(name)) {
             // An unmanaged instance that stays on a closed node does not replace a missing one.
             let staying = places.iter().filter(|it| !is_open(&it.node));
             let all = Vec::from_iter(staying.chain(if_managed).cloned());

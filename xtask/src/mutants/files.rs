@@ -38,13 +38,8 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "",
     ),
     // Actions that must wait.
-    mutant("an action does not wait for an order in progress", HOLD, "waiting.get(&at).cloned()", "None"),
-    mutant(
-        "what follows a held action does not wait for it",
-        HOLD,
-        "add_consequences(facts, &schedule.actions, &mut actions);",
-        "",
-    ),
+    mutant("an action does not wait for an order in progress", HOLD, "pending.get(&at).cloned()", "None"),
+    mutant("what follows a held action does not wait for it", HOLD, "add_consequences(facts, actions, &mut held);", ""),
     mutant("a promotion or a stop does not wait for a probe", HOLD, ".or_else(probe)", "")
         .by("node::tests::underway::nothing_is_promoted_before_a_node_that_came_back_has_said_what_runs_there"),
     // Bugs by authors who did not know the laws.

@@ -95,10 +95,15 @@ impl InstanceCheck<'_, '_> {
         }
         for up in self.planned_additions() {
             // Only as many instances as exceed the limit must stop first.
-            let gone = downs.iter().filter(|down| before.precedes(down.at, up.at)).count();
             let others =
-                self.planned_additions().filter(|other| other.at != up.at && !before.precedes(up.at, other.at)).count();
-            let at_once = i64::try_from((active + others + 1).saturating_sub(gone)).unwrap_or(i64::MAX);
+                self.planned_additions().filter(|other| other.at != up.at && !before.precedes(up.at, other.at));
+            let others = Vec::from_iter(others);
+            // An instance that restarts in place adds nothing, whenever it does so.
+            let gone = downs.iter().filter(|down| {
+                let restarts = others.iter().filter(|it| (it.subject, it.node) == (down.subject, down.node));
+                restarts.chain([&up]).any(|it| before.precedes(down.at, it.at))
+            });
+            let at_once = i64::try_from((active + others.len() + 1).saturating_sub(gone.count())).unwrap_or(i64::MAX);
             if at_once > self.limit.all {
                 let message = format!(
                     "may temporarily result in {at_once} {}, but the limit is {}",

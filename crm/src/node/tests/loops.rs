@@ -132,7 +132,7 @@ fn restarts_that_do_not_help_pause_longer_each_time() {
     let summary = cluster.summary("beta");
     assert_eq!(summary.activity, ClusterActivity::Idle, "a long pause does not keep the cluster busy");
     let note = summary.resources[0].note.clone().unwrap_or_default();
-    assert!(note.starts_with("failed 7 times in a row on"), "{note}");
+    assert!(note.contains("failed 7 times in a row on"), "{note}");
     cluster.pass(10 * MINUTE);
     assert_eq!(cluster.ordered("gamma", "start web"), 17, "once a minute");
     cluster.failing.clear();

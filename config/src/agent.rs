@@ -53,6 +53,9 @@ impl Default for AgentRef {
     }
 }
 
+/// Exit code of a `check` command whose service runs, but is not healthy: `EX_TEMPFAIL` of `sysexits.h`.
+pub const UNHEALTHY_EXIT_CODE: i32 = 75;
+
 /// Command lines of a resource without an agent.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct CommandLines {

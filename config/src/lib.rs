@@ -51,7 +51,8 @@ pub mod written;
 pub use access::{Access, AccessRole, Principal};
 pub use address::{Address, AddressError};
 pub use agent::{
-    AgentRef, CommandLines, Container, Engine, OWN_AGENTS, OWN_PROVIDER, Program, Service, ServiceAddress, is_own_agent,
+    AgentRef, CommandLines, Container, Engine, OWN_AGENTS, OWN_PROVIDER, Program, Service, ServiceAddress,
+    UNHEALTHY_EXIT_CODE, is_own_agent,
 };
 pub use alert::{Alert, AlertKind, AlertProgram, WEBHOOK_COMMAND};
 pub use arbiter::{Algorithm, Arbiter, format_fingerprint, parse_fingerprint};

@@ -424,7 +424,6 @@ impl Controller {
             (ControllerPhase::Synced(_), Message::Change { counter, change, user, .. }) => {
                 let origin = ChangeOrigin { node: from.clone(), incarnation, counter, user };
                 self.on_change(origin, change);
-                self.continue_inquiry();
             }
             (ControllerPhase::Synced(synced), Message::Order { revision, id, operation, fingerprint, .. })
                 if (if is_manual_order(id) { operation.node == *from } else { synced.dc == *from }) =>

@@ -5,7 +5,7 @@ use crate::shell::Moment;
 use api::event::{EventDetails, EventKind};
 use api::query::{Decision, DecisionId};
 use api::{AttributeTarget, describe_forced_quorum, join_names};
-use cib::{ChangeNews, Cib, JobChange, UnmanagedByRules, UnmanagedChange, format_minute};
+use cib::{ChangeNews, Cib, JobChange, UnmanagedByRules, format_minute};
 use config::{JobId, NodeId, OperationName, ResourceId, format_duration};
 use fencing::{OnAttempt, OnCall};
 use membership::{Notice, Quorum};
@@ -394,25 +394,14 @@ pub(crate) fn notice_event(notice: &Notice) -> (EventKind, Option<String>, Strin
 }
 
 /// Returns the text of the event for a change.
-fn describe_unmanaged(change: &UnmanagedChange) -> String {
-    match change {
-        UnmanagedChange::Rules(it) if it.resources.is_empty() && it.nodes.is_empty() && it.unprobed.is_empty() => {
-            "no rule sets maintenance mode, and no rule or missing ticket makes a resource unmanaged".to_owned()
-        }
-        UnmanagedChange::Rules(UnmanagedByRules { resources, nodes, unprobed, .. }) => format!(
-            "rules or missing tickets make {} unmanaged; rules put {} in maintenance mode, and prevent {}",
-            api::format_count(resources.len(), "resource"),
-            api::format_count(nodes.len(), "node"),
-            api::format_count(unprobed.len(), "awaited probe")
-        ),
-        UnmanagedChange::Parameters(all) => {
-            format!("rules affect the probes of {}", api::format_count(all.len(), "unmanaged resource"))
-        }
-        UnmanagedChange::Redefine(names) => {
-            format!("probing {} before a change", api::format_count(names.len(), "unmanaged resource"))
-        }
-        UnmanagedChange::Probe(names) => {
-            format!("nodes in maintenance mode are probed for {}", api::format_count(names.len(), "resource"))
-        }
+fn describe_unmanaged(UnmanagedByRules { resources, nodes, unprobed, .. }: &UnmanagedByRules) -> String {
+    if resources.is_empty() && nodes.is_empty() && unprobed.is_empty() {
+        return "no rule sets maintenance mode, and no rule or missing ticket makes a resource unmanaged".to_owned();
     }
+    format!(
+        "rules or missing tickets make {} unmanaged; rules put {} in maintenance mode, and prevent {}",
+        api::format_count(resources.len(), "resource"),
+        api::format_count(nodes.len(), "node"),
+        api::format_count(unprobed.len(), "awaited probe")
+    )
 }

@@ -126,8 +126,6 @@ fn read_histories<'a>(
             restart: None,
             over_fencing_limit: false,
             unconfirmed: false,
-            unverified: false,
-            keeps_stickiness: false,
             operations: Vec::new(),
         };
         xml.for_each_child(&element, &mut |xml, child| {

@@ -5,6 +5,7 @@
 //! |---------------------------|-----------------------|-------------------------|-----------------------|
 //! | exit 0                    | ok                    | ok                      | ok                    |
 //! | exit 7                    | not running; stop: ok | error                   | not running           |
+//! | exit 75                   | error                 | error                   | error: runs, but is not healthy |
 //! | exit 126 (the shell)      | error                 | error                   | insufficient privilege |
 //! | exit 127 (the shell)      | error                 | error                   | not installed         |
 //! | other exit                | its OCF meaning       | error                   | not running           |
@@ -12,8 +13,6 @@
 //! | unsupported request       | unimplemented         | unimplemented           | unimplemented         |
 //! | timeout                   | timed out             | timed out               | timed out             |
 //! | program missing           | not installed         | not installed           | not installed         |
-//!
-//! With `tolerated-failures`, a check can fail while its service runs. Where the service is expected, this is an error.
 //!
 //! Commands support only start, stop and check. A notification always succeeds, because nothing depends on its result
 //! and most agents do not support it. The agent's error message is kept as the reason.
@@ -158,10 +157,7 @@ fn outcome(operation: &Operation, exit: &Exit) -> Outcome {
     match exit {
         Exit::Code(code) => match operation.agent {
             AgentRef::Ocf { .. } => ocf_outcome(operation.name, *code),
-            _ => match command_outcome(operation.name, *code) {
-                Outcome::NotRunning if operation.has_weak_check() && operation.expect.is_running() => Outcome::Error,
-                outcome => outcome,
-            },
+            _ => command_outcome(operation.name, *code),
         },
         Exit::Reported(outcome, _) => *outcome,
         Exit::TimedOut => Outcome::TimedOut,
@@ -187,7 +183,7 @@ fn command_outcome(name: OperationName, code: i32) -> Outcome {
         // Exit codes of the shell: a check that could not run must not count as "not running".
         (OperationName::Monitor, 126) => Outcome::InsufficientPrivilege,
         (OperationName::Monitor, 127) => Outcome::NotInstalled,
-        (OperationName::Monitor, _) => Outcome::NotRunning,
+        (OperationName::Monitor, code) if code != config::UNHEALTHY_EXIT_CODE => Outcome::NotRunning,
         _ => Outcome::Error,
     }
 }
@@ -274,6 +270,7 @@ mod tests {
             (Monitor, 0, Outcome::Ok),
             (Monitor, 1, Outcome::NotRunning),
             (Monitor, 2, Outcome::NotRunning),
+            (Monitor, 75, Outcome::Error),
             (Monitor, 127, Outcome::NotInstalled),
             (Start, 7, Outcome::Error),
             (Start, 5, Outcome::Error),

@@ -5,13 +5,13 @@ use crate::invocation::{ExitCodes, Invocation, LeftoverPolicy};
 use crate::missing_program::with_message;
 use crate::operation::Operation;
 use crate::outcome::Outcome;
-use config::{CommandLines, OperationName};
+use config::{CommandLines, OperationName, UNHEALTHY_EXIT_CODE};
 
 /// Exit codes of a successful stop.
 const STOPPED: ExitCodes = &[0..=0];
 
 /// Exit codes of a check that finds the service stopped. The others mean that it runs, or that the check cannot run.
-pub(crate) const NOT_RUNNING: ExitCodes = &[1..=125, 128..=255];
+pub(crate) const NOT_RUNNING: ExitCodes = &[1..=UNHEALTHY_EXIT_CODE - 1, UNHEALTHY_EXIT_CODE + 1..=125, 128..=255];
 
 /// Returns the invocation that performs `operation` with one of `commands`. Its environment contains the parameters, by
 /// the names in the cluster file, and `PACELINE_RESOURCE`, `PACELINE_NODE` and `PACELINE_ACTION`.

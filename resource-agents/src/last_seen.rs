@@ -20,8 +20,7 @@ pub enum LastSeen {
     FailedStart,
     /// The service was running.
     Running,
-    /// Only a successful stop shows that the service has ended: its check [may fail](Operation::has_weak_check), or its
-    /// agent was deleted while it ran.
+    /// Only a successful stop shows that the service has ended: its agent was deleted while it ran.
     NeedsStop,
 }
 
@@ -38,13 +37,10 @@ impl LastSeen {
         self == LastSeen::NeedsStop
     }
 
-    /// Records an order before it runs. `has_failed` means that the last result was an error, so the service may run.
-    pub fn record_order(&mut self, operation: &Operation, has_failed: bool) {
+    /// Records an order before it runs.
+    pub fn record_order(&mut self, operation: &Operation) {
         if operation.name.brings_up() {
             self.raise(LastSeen::Starting);
-        }
-        if operation.has_weak_check() && (has_failed || !self.is_stopped() || operation.name == OperationName::Stop) {
-            self.raise(LastSeen::NeedsStop);
         }
     }
 
@@ -59,7 +55,7 @@ impl LastSeen {
             outcome => outcome.is_agent_error() && report.is_probe() && *self >= LastSeen::Running,
         };
         if report.name == OperationName::Monitor && is_doubted {
-            report.outcome = Outcome::Error;
+            (report.outcome, report.lacks_program) = (Outcome::Error, report.cannot_check());
             report.reason.get_or_insert_with(|| "the check has failed, but the service may still run".to_owned());
         }
     }

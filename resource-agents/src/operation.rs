@@ -52,13 +52,6 @@ impl Operation {
         migrates.then(|| node("migrate_source").zip(node("migrate_target")))?
     }
 
-    /// Returns `true` if the service has a `check` command that can fail while it runs. Only a stop then shows that it
-    /// has ended.
-    #[must_use]
-    pub fn has_weak_check(&self) -> bool {
-        self.tolerated_failures.is_some() && matches!(self.agent, AgentRef::Command(_))
-    }
-
     /// Returns `true` if this is a probe: a monitor that runs once.
     #[must_use]
     pub fn is_probe(&self) -> bool {
@@ -88,7 +81,7 @@ pub struct ActionReport {
     /// Reason for the outcome: usually the agent's own message (`ocf-exit-reason`, or the last line of standard error),
     /// at most 256 bytes.
     pub reason: Option<String>,
-    /// `true` if the outcome is "not running", but the agent has not found one of its programs.
+    /// `true` if the agent or one of its programs could not run, although the outcome does not show this.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_program: bool,
     /// Running time.
@@ -112,6 +105,12 @@ impl ActionReport {
             (OperationName::Monitor, Outcome::NotRunning) if self.lacks_program => Outcome::NotInstalled,
             (_, outcome) => outcome,
         }
+    }
+
+    /// Returns `true` for a monitor that could not run its agent, and so shows nothing about the service.
+    #[must_use]
+    pub fn cannot_check(&self) -> bool {
+        self.name == OperationName::Monitor && (self.outcome.is_agent_error() || self.lacks_program)
     }
 
     /// Returns `true` if this is the result of a probe.

@@ -20,12 +20,11 @@ use agent::Services;
 use api::control::{ControlRequest, ControlResponse, Preview};
 use api::summary::{ClusterActivity, NodeCondition, Summary};
 use command::Command;
-use config::NodeId;
 use crm::shell::ClientId;
 use fastrand::Rng;
 use file::PlannedFile;
 use law::Announced;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 /// Number of random commands in one world.
 const COMMANDS: u32 = 8;
@@ -45,8 +44,6 @@ pub(crate) struct PlannedWork {
     commands_left: u32,
     /// Commands that undo the random ones.
     undo: VecDeque<Command>,
-    /// Clones that got another release while a node was away in maintenance mode, so that it could not probe them.
-    unprobed: BTreeSet<(usize, NodeId)>,
     /// Present command, and the replies to its previews.
     command: Option<(Command, Vec<Preview>)>,
     client: Option<ClientId>,
@@ -70,7 +67,6 @@ impl PlannedWork {
             announced: Announced::default(),
             commands_left: COMMANDS,
             undo: VecDeque::new(),
-            unprobed: BTreeSet::new(),
             command: None,
             client: None,
             last: 0,
@@ -136,9 +132,7 @@ impl World {
             work.draw_command(is_at_rest, is_complete && status.reboots.is_complete())
         } else if !is_at_rest {
             return;
-        } else if let Some(command) =
-            work.draw_repair().or_else(|| work.undo.pop_front()).or_else(|| work.draw_confirmation(&status))
-        {
+        } else if let Some(command) = work.draw_repair().or_else(|| work.undo.pop_front()) {
             command
         } else {
             let verdict = law::planned_work_is_completed(&work.file, &work.services, &status);
@@ -177,7 +171,7 @@ impl World {
 
     /// Handles the reply to a preview or a command. After a refusal, the operator does something else.
     pub(crate) fn handle_planned_reply(&mut self, at: usize, response: &ControlResponse) {
-        let Some(PlannedWork { command: Some((command, previews)), file, unprobed, .. }) = &mut self.planned else {
+        let Some(PlannedWork { command: Some((command, previews)), file, .. }) = &mut self.planned else {
             return;
         };
         match response {
@@ -190,13 +184,6 @@ impl World {
             }
             ControlResponse::Done { .. } => {
                 if let Some(new) = command.file.take() {
-                    let cib = self.machines[at].daemon.as_ref().expect("it has replied").node.cib();
-                    let is_away = |node: &&NodeId| cib.online_incarnation(node).is_none();
-                    for node in cib.config.nodes.keys().filter(is_away) {
-                        let is_unmanaged = file.is_in_maintenance || cib.cluster().is_in_maintenance(node);
-                        let changed = (0..2).filter(|&it| is_unmanaged && new.releases[it] != file.releases[it]);
-                        unprobed.extend(changed.map(|clone| (clone, node.clone())));
-                    }
                     *file = new;
                 }
                 let line = format!("{file:?}");

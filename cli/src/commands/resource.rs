@@ -296,9 +296,7 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             };
             let mut expected = ExpectedResult::Well;
             if let Some(resource) = &resource {
-                let status = client.request_status()?;
-                warn_of_adoption(&status, resource, node.as_ref(), context);
-                expected = runs_unless_disabled(&status, resource);
+                expected = runs_unless_disabled(&client.request_status()?, resource);
             }
             let request = match (resource, node) {
                 (Some(resource), Some(node)) if confirm_stopped => ControlRequest::ConfirmStopped { resource, node },
@@ -335,18 +333,6 @@ fn warn_of_disabled(enabled: &[ResourceId], client: &mut Client, context: &Conte
         context.output.note(&format!("{name} is still disabled; to see why: paceline explain {name}"));
     }
     Ok(())
-}
-
-/// Names the unmanaged services that a cleanup declares to run as the cluster file says.
-fn warn_of_adoption(status: &Summary, resource: &ResourceId, node: Option<&NodeId>, context: &Context<'_>) {
-    let named = status.resources.iter().filter(|it| !it.managed && it.has_name(resource));
-    for it in named.filter(|it| it.instances.iter().any(|it| it.outdated && node.is_none_or(|node| *node == it.node))) {
-        let name = &it.name;
-        context.output.note(&format!(
-            "{name} is unmanaged, and has an old definition. After this cleanup, it may count as restarted by hand \
-             with the new one. If it was not, run this when it is managed again: paceline resource restart {name}"
-        ));
-    }
 }
 
 fn show_failures(

@@ -5,13 +5,20 @@ use crate::duration::format_duration;
 use crate::operation::{OnFail, Operation};
 use crate::position::ConfigPart;
 use crate::written::Resource;
+use crate::{AgentRef, UNHEALTHY_EXIT_CODE};
 use std::collections::BTreeSet;
 
 impl Check<'_, '_, '_> {
     /// Reports invalid operations of all resources.
     pub(super) fn check_operations(&mut self) {
-        for resource in self.config.written.resources.iter().flat_map(Resource::with_contents) {
+        let all = || self.config.written.resources.iter().flat_map(Resource::with_contents);
+        let mut sets = all().flat_map(|it| &it.meta).chain(&self.config.written.resource_defaults);
+        let has_tolerance = sets.any(|it| it.values.tolerated_failures.is_some());
+        for resource in all() {
             self.check_shared_parameters(resource);
+            if has_tolerance {
+                self.check_tolerated_failures(resource);
+            }
             let mut seen = BTreeSet::new();
             for operation in &resource.operations {
                 // Monitors of several roles may share an interval.
@@ -40,6 +47,28 @@ impl Check<'_, '_, '_> {
                 let span = self.spots.position(&ConfigPart::Operation(start.id.clone()));
                 self.report.error(span, message, Some(hint.to_owned()));
             }
+        }
+    }
+
+    /// Warns of `tolerated-failures` with a `check` command that never reports a failure that could be tolerated.
+    fn check_tolerated_failures(&mut self, resource: &Resource) {
+        let (written, code) = (&self.config.written, UNHEALTHY_EXIT_CODE.to_string());
+        let Some((id, AgentRef::Command(lines))) = self.config.resources.get_key_value(resource.id.as_str()) else {
+            return;
+        };
+        if lines.check.split(|it: char| !it.is_ascii_digit()).any(|it| it == code) {
+            return;
+        }
+        let around = written.chain(&resource.id).unwrap_or_default();
+        let mut sets = around.iter().rev().flat_map(|it| &it.meta).chain(&written.resource_defaults);
+        if sets.find_map(|it| it.values.tolerated_failures) > Some(0) {
+            let message = format!("`{id}` tolerates only timeouts: its `check` never exits with {code}");
+            let hint = format!(
+                "other exit codes mean \"not running\"; write for example `pgrep -x app || exit 1; curl -fs localhost || \
+                 exit {code}`. If a script exits with it, end the line with `# {code}`"
+            );
+            let span = self.spots.position(&ConfigPart::Resource(id.clone()));
+            self.report.warning(span, message, Some(hint));
         }
     }
 

@@ -60,7 +60,7 @@ pub(crate) const META: &[Opt] = &[
         ValueKind::Integer { min: 0, max: 100 },
         OptionDefault::Integer(0),
         "Number of recurring monitors in a row that may fail or time out without a recovery. The resource is degraded \
-         meanwhile. See [monitors](services/monitors.md#tolerate-failed-monitors).",
+         meanwhile. A `check` command must exit with 75 for this. See [monitors](services/monitors.md#tolerate-failed-monitors).",
     ),
     Opt::new(
         "critical",
@@ -437,8 +437,8 @@ pub(crate) static RESOURCE: Section = Section {
             "check",
             ValueKind::Text,
             OptionDefault::Unset("none"),
-            "Command line that checks the service. Exit code 0 means running, 126 and 127 an error, any other code not \
-             running. Optional with `run` and `image`: the service has started when this command succeeds, within the \
+            "Command line that checks the service. Exit code 0 means running, 75 running but not healthy, 126 and 127 \
+             an error, any other code not running. Optional with `run` and `image`: the service has started when this command succeeds, within the \
              start timeout. Without it, the service is healthy while its process runs. With `image`, the command runs \
              inside the container.",
         )

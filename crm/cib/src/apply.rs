@@ -167,8 +167,8 @@ pub enum ChangeNews {
         /// `true` if the watchdog is armed.
         armed: bool,
     },
-    /// The DC has decided about unmanaged services.
-    Unmanaged(crate::UnmanagedChange),
+    /// Rules or tickets make other parts of the cluster unmanaged.
+    Unmanaged(crate::UnmanagedByRules),
     /// The history of a resource on a node was deleted.
     Forgotten {
         /// Name of the resource.
@@ -257,8 +257,8 @@ impl Cib {
         } else if !change.is_status_of(&origin.node) {
             return Applied::Repeated;
         }
-        let (stored, config) = (self.durable.generation, Arc::clone(&self.config));
-        let (unmanaged, places) = (self.cluster().unmanaged_before(change), self.unmanaged_places(change));
+        let stored = self.durable.generation;
+        let unmanaged = self.cluster().unmanaged_before(change);
         let reactions = self.cluster().reactions_before(change);
         if matches!(change, CibChange::Leaving { node } if *node == origin.node)
             && let Some(status) = self.status.nodes.get_mut(&origin.node)
@@ -274,13 +274,10 @@ impl Cib {
                     self.log_change();
                 }
                 self.status.end_migrations();
-                self.mark_unmanaged(change, &places);
-                match &news {
-                    ChangeNews::Configured(renames) => {
-                        self.inherit_unverified(&config, renames);
-                        self.release_by_file(&unmanaged, renames);
-                    }
-                    _ => self.release(&unmanaged),
+                match (&unmanaged, &news) {
+                    (Some(before), ChangeNews::Configured(renames)) => self.follow_command(before, renames),
+                    (Some(before), _) => self.follow_command(before, &Renames::new()),
+                    (None, _) => {}
                 }
                 if matches!(&news, ChangeNews::Remote { node, turns } if !turns.is_empty() && self.cluster().manages_nothing(node))
                 {
@@ -302,7 +299,7 @@ impl Cib {
                     if is_failure(report) && self.cluster().ignores_failure(&report.resource, report));
                 self.record_failure(change, &news, is_ignored, context);
                 self.advance_last_probes();
-                self.store_unverified(&news, stored, context);
+                self.store_marks(&news, stored, context);
                 Applied::Changed(news)
             }
             Ok(None) => Applied::Unchanged,
@@ -368,7 +365,7 @@ impl Cib {
             }
             CibChange::Leaving { node } => Ok(self.status.nodes.mark_leaving(node)),
             CibChange::Unmanaged(change) => {
-                self.change_unmanaged(change);
+                self.set_rule_results(change);
                 Ok(Some(ChangeNews::Unmanaged(change.clone())))
             }
             CibChange::ClearFailures { node, resource, known } => {
@@ -462,9 +459,7 @@ impl Cib {
         self.durable.revision = self.durable.revision.next();
         self.create_version(context);
         self.drop_removed_jobs();
-        let probes = self.probes_after_change(&config);
         let (before, renames) = self.replace_config(text.to_owned(), config);
-        self.probe_after_change(probes, &renames);
         self.set_roll(roll);
         self.record_removals(&before);
         self.sync_nodes();
@@ -508,10 +503,9 @@ impl Cib {
             return refuse("this version cannot rename a running cluster".to_owned(), stopped);
         }
         secret::check_references(self, config)?;
-        self.cluster().may_remove_nodes(config, |node| self.has_failed_probe(node))?;
+        self.cluster().may_remove_nodes(config, |node| self.has_failed_mark(node))?;
         self.cluster().may_change_roles(config)?;
         self.may_change_guests(config)?;
-        self.check_lower_limits(config)?;
         self.check_new_forms(config)?;
         self.cluster().check_migrations(config, || self.renamed_by(config))?;
         self.votes().roll_for(config).map(drop)

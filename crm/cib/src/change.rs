@@ -252,8 +252,8 @@ pub enum CibChange {
     },
     /// Sets a secret, or with `None` deletes it. Durable.
     Secret(SecretId, Option<SecretValue>),
-    /// Has services probed that people may have started. Sent by the DC.
-    Unmanaged(crate::UnmanagedChange),
+    /// Reports what rules and missing tickets make unmanaged. Sent by the DC.
+    Unmanaged(crate::UnmanagedByRules),
 }
 
 /// News of a fence device, other than checks and attempts to fence a node.

@@ -38,11 +38,9 @@ pub use file::service_name::ServiceNames;
 pub use file::settings::promotion_offer;
 pub use file::takeover::check_takeovers;
 pub use history::last_probes::LastProbes;
+pub use history::maintenance::{Mark, UnmanagedByRules, Unverified};
 pub use history::manual_operation::{is_manual_order, manual_order_id};
-pub use history::redefinition::ParameterDigests;
-pub use history::release::{UnmanagedByRules, UnmanagedChange};
 pub use history::restart_backoff::{FailureSeries, RECOVERY_TIME};
-pub use history::unverified::{ProbeState, Unverified};
 pub use incident::Incidents;
 pub use incident::{Blackout, ServicePlace, ServicePlaces};
 pub use job::{JobChange, JobState, JobStep, MAX_JOB_OUTPUT, NextTime, ends_jobs, format_minute};
@@ -132,9 +130,6 @@ pub struct Durable {
     /// [`Status::unverified`] at the time of this version.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub unverified: Unverified,
-    /// [`Status::parameter_digests`] at the time of this version.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub parameter_digests: ParameterDigests,
     /// Services that may still run on remote nodes with the definition of an earlier cluster file.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub redefined: BTreeSet<(NodeId, ResourceId)>,
@@ -195,7 +190,6 @@ impl Durable {
             strays: BTreeSet::new(),
             unprobed: BTreeSet::new(),
             unverified: BTreeMap::new(),
-            parameter_digests: BTreeMap::new(),
             redefined: BTreeSet::new(),
             inventory_due: BTreeSet::new(),
             revoked: BTreeMap::new(),
@@ -283,8 +277,7 @@ impl Cib {
         let (wrong, failed_calls) = (durable.wrong_reports.clone(), durable.failed_calls.clone());
         let fencing = FencingStatus { wrong, failed_calls, ..FencingStatus::default() };
         let (strays, unverified) = (durable.strays.clone(), durable.unverified.clone());
-        let parameter_digests = durable.parameter_digests.clone();
-        let status = Status { nodes, fencing, strays, unverified, parameter_digests, ..Status::default() };
+        let status = Status { nodes, fencing, strays, unverified, ..Status::default() };
         let mut cib = Cib { durable, definitions: Definitions::new(Arc::clone(&config)), config, status };
         cib.update_definitions();
         Ok(cib)
@@ -298,8 +291,7 @@ impl Cib {
         copy.sync_nodes();
         copy.drop_orphaned_overrides();
         copy.prepare_added_nodes(&self.config);
-        copy.release_by_file(&self.cluster().unmanaged_services(|_| true), &renames);
-        copy.assume_unchanged_by_hand(self);
+        copy.follow_command(&self.cluster().unmanaged_services(|_| true), &renames);
         copy.drop_old_failures(&self.cluster().old_reactions());
         // Metadata of new agents is read only after the file becomes active, so planning continues without it.
         while let Some(agent) = copy.fencing().unread_fence_agent().map(str::to_owned) {

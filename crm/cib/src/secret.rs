@@ -39,7 +39,7 @@ fn secret_uses(cib: &Cib) -> BTreeSet<(SecretId, SecretUser)> {
         uses.extend(names.map(|name| (name, SecretUser::Resource(id.clone()))));
     }
     for (id, history) in cib.status.nodes.values().flat_map(|node| &node.resources).filter(|(_, it)| it.may_run()) {
-        let names = history.started.iter().chain(history.former_definition.as_deref()).flat_map(Definition::secrets);
+        let names = history.started.iter().flat_map(Definition::secrets);
         uses.extend(names.filter_map(|name| Some((name, SecretUser::Resource(id.base_name().parse().ok()?)))));
     }
     uses
@@ -98,7 +98,7 @@ pub fn check_replacement(cib: &Cib, name: &SecretId, value: &SecretValue) -> Res
     let may_hide = |user: &&SecretUser| {
         let SecretUser::Resource(id) = user else { return false };
         let histories = cib.status.nodes.histories_of(id.as_str()).filter(|(.., it)| it.may_run());
-        let started = histories.flat_map(|(.., it)| it.started.iter().chain(it.former_definition.as_deref()));
+        let started = histories.flat_map(|(.., it)| &it.started);
         let mut agents = started.map(|it| Some(&it.agent)).chain([cib.definitions.resources.get(id)]);
         !agents.all(|it| matches!(it, Some(AgentRef::Service(Service::Program(_) | Service::Container(_)))))
     };

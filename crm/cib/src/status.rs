@@ -65,9 +65,6 @@ pub struct Status {
     /// Results of rules, as the DC has last reported them.
     #[serde(default, skip_serializing_if = "UnmanagedByRules::is_empty")]
     pub by_rules: UnmanagedByRules,
-    /// Parameters that rules have given to unverified services, as the DC has last reported them.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub parameter_digests: crate::ParameterDigests,
     /// Removed resources that have stopped, but are still in the durable part.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub stopped: BTreeSet<ResourceId>,
@@ -215,19 +212,6 @@ pub struct History {
     /// Value of [`History::changed_ms`] at the last cleanup, while the service keeps running.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kept_since_ms: Option<u64>,
-    /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub released: bool,
-    /// `true` from a change of a service that runs unmanaged, until a result shows it stopped or unchanged.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_redefined: bool,
-    /// `true` until the result of a probe whose definition may not work: it is new or about to be replaced, or its
-    /// roll-out has failed. A failure of this probe causes no stop.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub has_tentative_probe: bool,
-    /// Definition of an earlier cluster file, until probes show whether the service still runs with it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub former_definition: Option<Box<Definition>>,
     /// `true` if a failed instance may be promoted: its probe has failed, or it was unmanaged. This ends with a
     /// result that shows its role, or when the cluster has its primaries on other nodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -236,17 +220,6 @@ pub struct History {
     /// service as running, so that it stays on its node while people repair it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub was_left_failing: bool,
-    /// `true` from a stop that a probe must follow until the next start on any node. That probe needs a new plan, in
-    /// which a single service must still stick to this node: otherwise its restart could become a move.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub keeps_stickiness: bool,
-    /// [`Operation::has_weak_check`] of the last order.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub has_weak_check: bool,
-    /// `true` on a node in maintenance mode if people had no opportunity to start the service there: it has run under
-    /// the cluster's control, and was neither unmanaged nor dormant since. Then even a weak check allows a failover.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_bystander: bool,
     /// State in which the service was last seen. It decides which results show that the service has ended.
     #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
     pub last_seen: LastSeen,

@@ -313,15 +313,16 @@ fn a_node_that_is_about_to_be_gone_gets_no_orders() {
 fn a_start_waits_if_a_node_has_left_without_its_last_probe() {
     for is_probed in [false, true] {
         let (mut cib, alpha) = (cib_of(format!("{}managed = false\n", cib().durable.text)), node("alpha"));
+        cib.apply(&from(1), &result(0, OperationName::Monitor, Outcome::NotRunning, 0), QUORATE);
         say_goodbye(&mut cib);
         assert!(cib.awaits_last_probes(&alpha));
         if is_probed {
-            cib.apply(&from(1), &result(0, OperationName::Monitor, Outcome::NotRunning, 0), QUORATE);
+            cib.apply(&from(2), &result(0, OperationName::Monitor, Outcome::NotRunning, 0), QUORATE);
             cib.cleanup(None, None, false).unwrap();
             assert!(!cib.awaits_last_probes(&alpha), "its ring may be leaving already");
         }
         assert_eq!(begin(&mut cib, &[("beta", 2)]), [MemberChange::Left(alpha)]);
-        assert_eq!(cib.awaited_confirmation(&web(), OperationName::Start, None).is_none(), is_probed);
+        assert_eq!(cib.failed_marks(&web()).next().is_none(), is_probed);
     }
 }
 

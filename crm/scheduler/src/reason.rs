@@ -15,8 +15,6 @@ pub enum Reason {
     StopAll,
     /// The resource is no longer configured.
     NotConfigured,
-    /// People may have started the resource, and its probe cannot exclude this.
-    Unverified,
     /// The named resource is unmanaged.
     NotManaged(String),
     /// The resource is in maintenance mode.

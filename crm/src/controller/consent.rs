@@ -8,8 +8,6 @@
 //!   member: Ask --> Output::Reserve if the ring changes --> Reply; keeps what it has reserved until Asked
 //! ```
 //!
-//! The sender also waits for the probes of unmanaged services that the file changes, but not beyond the timeout.
-//!
 //! A request ends with its view, so a lost sender needs no cleanup. Only one request is open at a time: if two members
 //! send one at once, the agreed order decides which counts.
 
@@ -19,20 +17,14 @@ use crate::shell::ClientId;
 use api::control::{ControlResponse, Refusal};
 use api::event::EventKind;
 use api::{Author, ConfigBase};
-use cib::{CibChange, ProposedFile, UnmanagedChange};
-use config::{Config, NodeId, Problem, ResourceId, Severity};
+use cib::{CibChange, ProposedFile};
+use config::{Config, NodeId, Problem, Severity};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// Timeout for the replies of all members. A member that must resolve names gives up earlier and reports the name.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// Timeout for the probes before a change. A node may have to probe two definitions, one after the other.
-const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// Extension of the client's timeout for a change with probes. The sum is below the 15 s for which commands wait.
-const EXTRA_CLIENT_TIME: Duration = Duration::from_secs(4);
 
 /// Identifies a check of a cluster file: member that requested it, and sequence number.
 pub(super) type InquiryId = (NodeId, u64);
@@ -46,14 +38,12 @@ pub(super) struct ConsentInquiry {
     change: CibChange,
     since: Instant,
     awaited: BTreeSet<NodeId>,
-    /// Primitives that are probed before the change.
-    probed: BTreeSet<ResourceId>,
     refusals: Vec<String>,
 }
 
 impl ConsentInquiry {
     pub(super) fn deadline(&self) -> Instant {
-        self.since + if self.awaited.is_empty() { PROBE_TIMEOUT } else { REPLY_TIMEOUT }
+        self.since + REPLY_TIMEOUT
     }
 }
 
@@ -73,7 +63,7 @@ impl Controller {
     pub(crate) fn ask_members(
         &mut self,
         client: ClientId,
-        (text, config): (String, &Arc<Config>),
+        text: String,
         base: Option<ConfigBase>,
         author: Author,
         now: Instant,
@@ -88,13 +78,8 @@ impl Controller {
         self.asked += 1;
         let number = self.asked;
         let change = CibChange::Configure { view: ring.number, base, text: text.clone(), author };
-        let probed = self.cib.unverified_changes(config);
-        let probes = (!probed.is_empty()).then(|| CibChange::Unmanaged(UnmanagedChange::Redefine(probed.clone())));
-        self.inquiry =
-            Some(ConsentInquiry { client, number, change, since: now, awaited, probed, refusals: Vec::new() });
+        self.inquiry = Some(ConsentInquiry { client, number, change, since: now, awaited, refusals: Vec::new() });
         self.multicast(&Message::Ask { ring, number, text });
-        // Members check the file while they still have the last results. This node's reply follows both messages.
-        probes.into_iter().for_each(|it| self.submit_change(it));
     }
 
     /// Handles a check request from a member. It is ignored while another one is open; its sender sees this too and
@@ -150,13 +135,7 @@ impl Controller {
         };
         inquiry.awaited.remove(from);
         inquiry.refusals.extend(refusal.map(|why| format!("{from}: {why}")));
-        self.continue_inquiry();
-    }
-
-    /// Ends the open check that this node has requested, if it has all replies and the results of all probes.
-    pub(super) fn continue_inquiry(&mut self) {
-        let Some(inquiry) = self.inquiry.as_ref().filter(|it| it.awaited.is_empty()) else { return };
-        if !inquiry.probed.iter().any(|it| self.cib.awaits_probes_before_change(it)) {
+        if inquiry.awaited.is_empty() {
             self.finish_inquiry();
         }
     }
@@ -172,8 +151,7 @@ impl Controller {
 
     fn finish_inquiry(&mut self) {
         let (Some(inquiry), Some(ring)) = (self.inquiry.take(), self.ring()) else { return };
-        let ConsentInquiry { client, number, change, since, probed, refusals, .. } = inquiry;
-        let since = if probed.is_empty() { since } else { since + EXTRA_CLIENT_TIME };
+        let ConsentInquiry { client, number, change, since, refusals, .. } = inquiry;
         let refusal = (!refusals.is_empty()).then(|| refusals.join("; "));
         match &refusal {
             None => self.submit_for(client, None, change, since),

@@ -5,7 +5,7 @@ use super::fence::daemon_grace::ExpectedReturns;
 use super::peers::electorate::ElectorateProposals;
 use super::peers::guests::Guests;
 use super::scheduler_request::{RequestSubject, Requester};
-use super::unmanaged::{DormantServices, changed_rules};
+use super::unmanaged::changed_rules;
 use super::{Effect, Member, SchedulerRequest};
 use crate::event_text::describe_decision;
 use crate::preview::rebalance::observation_time;
@@ -14,7 +14,7 @@ use crate::shell::Moment;
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};
 use api::event::EventKind;
 use api::{Attribute, AttributeTarget, RefusedChange, format_count};
-use cib::{ChangeNews, Cib, CibChange, JobChange, RollOut, UnmanagedChange};
+use cib::{ChangeNews, Cib, CibChange, JobChange, RollOut, UnmanagedByRules};
 use config::{Config, Job, NodeId, PlannedMove, ResourceId};
 use fencing::FencingPurpose;
 use membership::{Quorum, Term};
@@ -39,7 +39,6 @@ pub(crate) struct DcState {
     pub(crate) engine: Engine,
     overdue: OrderDeadlines,
     delays: AttributeDelays,
-    dormant: DormantServices,
     /// Reason why a new plan is due, if one is.
     stale: Option<String>,
     /// Set until the change of [`DcState::plan_after`] is delivered.
@@ -93,7 +92,6 @@ impl DcState {
             engine: Engine::with_owed(owed),
             overdue,
             delays: AttributeDelays::default(),
-            dormant: DormantServices::default(),
             stale: Some("new view".to_owned()),
             awaits_change: false,
             asked: None,
@@ -289,7 +287,7 @@ impl DcState {
     }
 
     /// Sends a change that the next plan needs.
-    fn plan_after(&mut self, member: &mut Member, change: UnmanagedChange) {
+    fn plan_after(&mut self, member: &mut Member, change: UnmanagedByRules) {
         self.engine.drop_graph();
         self.awaits_change = true;
         member.controller.submit_change(CibChange::Unmanaged(change));
@@ -342,19 +340,12 @@ impl DcState {
         match news {
             ChangeNews::Recorded { node, report } => self.overdue.clear_deadline(node, report),
             ChangeNews::Configured(renames) if !renames.is_empty() => self.overdue.track_orders(member.cib(), now.at),
-            ChangeNews::Unmanaged(UnmanagedChange::Probe(names)) => {
-                self.dormant.on_probes(names);
-                // The last plan may have had the same probes.
-                self.spent = None;
-            }
             _ => {}
         }
         let is_awaited = |job| member.cib().durable.roll_outs.values().any(|it| it.jobs.contains(job));
         let progress = match news {
             // A plan is due already, and keeps its reason.
-            ChangeNews::Unmanaged(
-                UnmanagedChange::Rules(_) | UnmanagedChange::Parameters(_) | UnmanagedChange::Probe(_),
-            ) if std::mem::take(&mut self.awaits_change) => Progress::Foreseen,
+            ChangeNews::Unmanaged(_) if std::mem::take(&mut self.awaits_change) => Progress::Foreseen,
             ChangeNews::Job(job, _) if is_awaited(job) => Progress::Unforeseen(format!("job {job} has changed")),
             // Its resource may move now. A transition that runs is followed by a new plan anyway.
             ChangeNews::Job(job, JobChange::End { .. }) if !self.engine.is_busy() => {
@@ -385,15 +376,14 @@ impl DcState {
             }
             // The result is the expected one, but does not allow the start that follows it.
             ChangeNews::Recorded { node, report }
-                if report.is_probe()
-                    && member.cib().probe_state(&report.resource, node) > Some(cib::ProbeState::Due) =>
+                if report.is_probe() && member.cib().mark(&report.resource, node) == Some(cib::Mark::Failed) =>
             {
                 self.engine.handle_news(news);
                 Progress::Unforeseen(format!("{} may still run on {node}", report.resource))
             }
             // A confirmation has made new probes due.
             ChangeNews::Fenced { entry, .. }
-                if entry.by.is_none() && !member.cib().cluster().doubted_instances(None).is_empty() =>
+                if entry.by.is_none() && !member.cib().doubted_instances(None).is_empty() =>
             {
                 self.engine.handle_news(news);
                 Progress::Unforeseen(format!("{} is confirmed off", entry.target))
@@ -486,10 +476,6 @@ impl DcState {
             (self.idle, self.planned) = (false, Some(Arc::new(schedule)));
             return;
         }
-        if let Some(probes) = self.dormant.on_plan(member.cib(), &schedule, now.at) {
-            (self.idle, self.planned, self.stale) = (false, Some(Arc::new(schedule)), Some(why));
-            return self.plan_after(member, probes);
-        }
         for wait in schedule.waits.all() {
             let Wait::Job(job, run) = wait else { continue };
             member.controller.submit_change(CibChange::Job { job: job.clone(), change: JobChange::Terminate(*run) });
@@ -503,7 +489,7 @@ impl DcState {
         let graph = schedule.graph.clone();
         let applied = member.controller.applied_count();
         self.planned = Some(Arc::new(schedule));
-        self.recheck = recheck.into_iter().chain(self.dormant.deadline(member.cib(), now.at)).min();
+        self.recheck = recheck;
         if graph.is_empty() {
             self.engine.drop_graph();
             let rebalances = member.is_quorate() && !member.cib().durable.overrides.rebalance.is_empty();

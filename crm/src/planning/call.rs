@@ -118,7 +118,6 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         };
         let interval = (action.interval_ms > 0).then(|| Duration::from_millis(action.interval_ms));
         let expect = Outcome::from_code(action.expected.exit_code());
-        let has_weak_check = self.situation.cib.definitions.has_weak_check(&recorded);
         let mut operation = Operation {
             resource: recorded,
             agent: definition.agent,
@@ -129,14 +128,12 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             node: node.clone(),
             expect,
             is_recovery: false,
-            tolerated_failures: resource.meta.tolerated_failures.or(has_weak_check.then_some(0)),
+            tolerated_failures: resource.meta.tolerated_failures,
             last_seen: LastSeen::Stopped,
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
         if name == OperationName::Stop {
-            let mut last_seen = history.map(|it| it.last_seen).unwrap_or_default();
-            last_seen.record_order(&operation, false);
-            operation.last_seen = last_seen;
+            operation.last_seen = history.map(|it| it.last_seen).unwrap_or_default();
         }
         Ok((operation, fingerprint))
     }
@@ -177,8 +174,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         history: Option<&History>,
         (at, place): (ResourceIx, NodeIx),
     ) -> bool {
-        let is_tentative = history.is_some_and(|it| it.has_tentative_probe);
-        cib::roll_out_of(self.situation.cib, id).is_some_and(|(_, it)| is_tentative || !it.has_failed())
+        cib::roll_out_of(self.situation.cib, id).is_some_and(|(_, it)| !it.has_failed())
             && (history.is_some() || !self.facts[at].managed || self.facts[place].maintenance)
     }
 
@@ -205,8 +201,6 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
                     || self.recorded_resource(action).is_some_and(|it| self.situation.cib.is_stopping(&it))
             }
             OperationName::Monitor if action.interval_ms == 0 => history.ran_when_last_known(),
-            // While the service was unmanaged, an operator may have restarted it with the new parameters.
-            OperationName::Monitor if history.released => false,
             // A failed service that is unmanaged is still monitored.
             OperationName::Monitor
                 if history.activity() == Activity::Doubtful && action.expected != ExpectedResult::NotRunning =>

@@ -156,7 +156,7 @@ fn waits_for_release(
     let Operation { resource, node, .. } = performed(kind).filter(|it| it.interval.is_some())?;
     probes.get(resource.base_name())?;
     let history = situation.cib.history(node, resource)?;
-    ((history.released || situation.cib.probe_state(resource, node).is_some()) && history.is_unconfirmed())
+    (situation.cib.mark(resource, node).is_some() && history.is_unconfirmed())
         .then(|| Wait::Probe(resource.clone(), node.clone()))
 }
 
@@ -197,11 +197,10 @@ pub(super) fn waits_for_secret(cib: &Cib, operation: &Operation) -> Option<Wait>
 }
 
 /// Returns a reason to wait if the action starts or promotes a service that may have been started by hand.
-fn waits_for_confirmation(Situation { cib, looks_ahead, .. }: &Situation<'_>, kind: &ActionKind) -> Option<Wait> {
+fn waits_for_confirmation(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) -> Option<Wait> {
     let Operation { resource: id, name: operation, node, .. } = performed(kind)?;
-    // A service that is found running needs none, so a preview must show its restart or move.
-    let why = cib.awaited_confirmation(id, *operation, Some(node))?;
-    (!(*looks_ahead && cib.is_being_verified(id))).then_some(Wait::Confirmation(why))
+    cib.awaited_confirmation(id, *operation, node)
+        .map(|node| Wait::Confirmation(id.base_name().to_owned(), node.clone()))
 }
 
 /// Returns a reason to wait if the action promotes an instance while another one stays in an unknown role.

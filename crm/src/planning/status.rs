@@ -37,7 +37,6 @@ type PlainResult = Option<Arc<ResourceHistory>>;
 /// Returns `true` if the input for a history on an online node depends only on the cluster file and the advice.
 fn is_plain(cib: &Cib, id: &ResourceId, history: &History) -> bool {
     history.failures.is_empty()
-        && !history.has_weak_check
         && !cib.status.is_restart_due(id, history)
         && !cib.status.fenced_for.0.contains_key(id.base_name())
         && cib::roll_out_of(cib, id).is_none()
@@ -229,8 +228,6 @@ fn resource_history(
         restart: super::restart::restart_reason(situation, node, id, history),
         over_fencing_limit: situation.cib.fencing().is_spared(id, node),
         unconfirmed: history.ran_when_last_known(),
-        unverified: history.has_weak_check && situation.cib.needs_precautionary_stop(id, node),
-        keeps_stickiness: history.keeps_stickiness,
         operations,
     })
 }

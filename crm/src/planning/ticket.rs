@@ -1,7 +1,7 @@
 //! Resources that depend on tickets, and those that the loss of a ticket makes unmanaged (`loss-policy = "freeze"`).
 
 use super::settings_at;
-use crate::schedule::{Freeze, configured_name};
+use crate::schedule::{Freeze, Wait, configured_name};
 use api::risk::{Risk, RiskKind};
 use cib::{Activity, Cib, History};
 use config::{NodeId, ResourceId, Role};
@@ -32,7 +32,7 @@ pub(crate) fn unverified_ticket_risks(cib: &Cib) -> Vec<Risk> {
     let rules = written.constraints.tickets.iter().filter(|_| !cib.status.unverified.is_empty());
     let doubts = rules.filter(|it| !cib.wants_ticket(&it.ticket)).filter_map(|rule| {
         let mut names = ticket_dependents(written, rule).into_iter().filter_map(|it| configured_name(&it.id));
-        Some((&rule.ticket, names.find_map(|it| cib.describe_unverified(&it))?))
+        Some((&rule.ticket, names.find_map(|it| Wait::describe_confirmation(cib, &it))?))
     });
     let risk = |(ticket, doubt)| Risk::new(RiskKind::Ticket, ticket, format!("ticket {ticket} may be in use: {doubt}"));
     BTreeMap::from_iter(doubts).into_iter().map(risk).collect()

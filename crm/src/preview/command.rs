@@ -19,8 +19,7 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
             cib.check_override(edit)?;
             cib.status.clear_losses(edit);
             edit.apply_to(&mut cib.durable.overrides);
-            cib.release(&situation.cib.cluster().unmanaged_services(|_| true));
-            cib.assume_unchanged_by_hand(situation.cib);
+            cib.follow_command(&situation.cib.cluster().unmanaged_services(|_| true), &config::Renames::new());
         }
         PreviewCommand::Restart(resources) => {
             for resource in resources.names() {

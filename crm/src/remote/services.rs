@@ -48,13 +48,12 @@ impl RemoteServices {
             self.probes.insert(order, Definition::of(operation));
         }
         if operation.interval.is_some() && operation.expect == Outcome::NotRunning {
-            let mut service = RunningService { started: Definition::of(operation), last_seen: LastSeen::Running };
-            service.last_seen.record_order(operation, false);
+            let service = RunningService { started: Definition::of(operation), last_seen: LastSeen::Running };
             self.searches.insert(operation.resource.clone(), service);
         } else if operation.name.ends_monitors() {
             self.searches.remove(&operation.resource);
         }
-        self.update(&operation.resource, |it| it.record_order(operation, false));
+        self.update(&operation.resource, |it| it.record_order(operation));
         if operation.name == OperationName::Stop {
             operation.last_seen.raise(self.last_seen(&operation.resource));
         }

@@ -85,8 +85,11 @@ pub enum Wait {
     #[error("the secret {0} is missing; run: paceline secret set {0}")]
     Secret(SecretId),
     /// An operator may have started the service on a node whose probe cannot run the agent.
-    #[error("{0}")]
-    Confirmation(String),
+    #[error(
+        "{0} may run on {1}, where it was unmanaged and cannot be checked; correct the cause and clean it up, or make \
+         sure that it is stopped there, then run: paceline resource cleanup {0} --on {1} --confirm-stopped"
+    )]
+    Confirmation(String, NodeId),
     /// No instance is promoted while another one stays in an unknown role.
     #[error(
         "{0} may be promoted on {1}, where it has failed; fence {1} and keep it off, or correct the cause and run: \
@@ -114,10 +117,15 @@ pub enum Wait {
 }
 
 impl Wait {
+    /// Describes the first confirmation that the resource of an instance needs, whether or not an action is planned.
+    pub(crate) fn describe_confirmation(cib: &cib::Cib, id: &ResourceId) -> Option<String> {
+        Some(Wait::Confirmation(id.base_name().to_owned(), cib.failed_marks(id).next()?.clone()).to_string())
+    }
+
     /// Returns `true` if the resource waits for the stop of another one, or for an operator.
     pub(crate) fn is_obstacle(&self) -> bool {
         use Wait::{Confirmation, Dependency, FailedInMaintenance, Prerequisite, Secret, Stop, UnknownRole};
-        matches!(self, Stop(_) | Secret(_) | Confirmation(_) | UnknownRole(..) | Prerequisite(..))
+        matches!(self, Stop(_) | Secret(_) | Confirmation(..) | UnknownRole(..) | Prerequisite(..))
             || matches!(self, Dependency | FailedInMaintenance(_))
     }
 

@@ -53,8 +53,7 @@ impl<'a> KnownInstance<'a> {
 
     /// Returns `true` if the resource runs on the node, or may run there.
     fn is_active(&self) -> bool {
-        matches!(self.activity, Activity::Active | Activity::Doubtful)
-            || self.is_being_probed() && !self.history.awaits_former_probe()
+        matches!(self.activity, Activity::Active | Activity::Doubtful) || self.is_being_probed()
     }
 
     /// Returns `true` if the resource may run on the node, and a new probe is due.
@@ -171,7 +170,9 @@ pub(super) fn summarize_resource(
         // No monitor would notice the end of the copy that runs.
         state if state.is_up() && is_blocked_by_failed_copy(cib, now, name, known) => ResourceCondition::Blocked,
         ResourceCondition::Stopped
-            if !(disabled || intended) && cib.awaited_confirmation(name, OperationName::Start, None).is_some() =>
+            if !(disabled || intended)
+                && cib.failed_marks(name).next().is_some()
+                && cib.definitions.instance_limit(name).is_some() =>
         {
             ResourceCondition::Blocked
         }
@@ -184,7 +185,7 @@ pub(super) fn summarize_resource(
     };
     let hidden = (state == ResourceCondition::Stopped).then(|| find_hidden_place(cib, now, name)).flatten();
     let seems_stopped = state == ResourceCondition::Stopped && (disabled || intended);
-    let unverified = cib.describe_unverified(name).filter(|_| {
+    let unverified = Wait::describe_confirmation(cib, name).filter(|_| {
         seems_stopped || state == ResourceCondition::Blocked && active.is_empty() || state == ResourceCondition::Failed
     });
     let state =
@@ -271,7 +272,7 @@ fn freeze_note(freeze: &Freeze, instances: &[InstanceSummary]) -> String {
 /// is the target of a live migration.
 fn find_hidden_place<'c>(cib: &'c Cib, now: &Facts<'_>, name: &ResourceId) -> Option<&'c NodeId> {
     let mut unmanaged = cib.status.nodes.iter().filter(|(node, status)| {
-        !is_managed(now, node, name) || status.state == NodeState::Unseen && cib.probe_state(name, node).is_some()
+        !is_managed(now, node, name) || status.state == NodeState::Unseen && cib.mark(name, node).is_some()
     });
     let found = unmanaged.find(|(node, status)| match status.state {
         NodeState::Unseen => !cib.cluster().is_vote_only(node) && cib.definitions.is_probed(name, node),

@@ -2,6 +2,7 @@
 
 use super::derive::describe_override;
 use super::suspects::{duplicates, find_suspects};
+use crate::schedule::Wait;
 use api::image::{describe_difference, missing_image};
 use api::join_names;
 use api::risk::{Risk, RiskKind};
@@ -69,7 +70,6 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     risks.append(&mut own);
     let suspects = find_suspects(cib);
     add_node_risks(cib, &suspects, &mut risks);
-    risks.extend(cib.unverified_risks());
     risks.extend(cib.ticket_risks());
     risks.extend(crate::planning::unverified_ticket_risks(cib));
     risks.extend(cib.fencing().unstable_risks());
@@ -265,7 +265,10 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
                 it.report.name == OperationName::Stop
                     || cib.cluster().reported_options(id, &it.report).on_fail == Some(OnFail::Block)
             });
-            cib.is_stopping(id) && cib.cluster().is_managed(node, id) && !is_stuck
+            cib.is_stopping(id)
+                && cib.cluster().is_managed(node, id)
+                && !is_stuck
+                && cib.mark(id, node) != Some(cib::Mark::Failed)
         };
         let running = suspects.iter().filter_map(|id| Some((id, status.resources.get(id)?))).filter(|(id, history)| {
             matches!(history.activity(), Activity::Active | Activity::Doubtful)
@@ -273,16 +276,10 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
                 && !is_stopping(id, history)
         });
         for (id, history) in running {
-            let by_hand = match (cib.cluster().is_managed(node, id), history.last_seen.needs_stop()) {
-                (true, _) => String::new(),
-                (false, false) => "; it is unmanaged, so stop it manually".to_owned(),
-                (false, true) => {
-                    format!(
-                        "; it is unmanaged, so stop it manually, then run: paceline resource cleanup {} --on {node} \
-                     --confirm-stopped",
-                        id.base_name()
-                    )
-                }
+            let by_hand = match Wait::describe_confirmation(cib, id) {
+                Some(doubt) => format!("; {doubt}"),
+                None if cib.cluster().is_managed(node, id) => String::new(),
+                None => "; it is unmanaged, so stop it manually".to_owned(),
             };
             let runs = if history.activity() == Activity::Active { "still runs" } else { "may still run" };
             let text = format!("{id} {runs} on {node}, but is no longer in the cluster file{by_hand}");

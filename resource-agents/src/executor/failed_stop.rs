@@ -12,7 +12,7 @@
 //! | error, timeout      | the failure of the stop             |
 //!
 //! If the service is not running, the check also ends the processes that its start has left running, as a successful
-//! stop does. A `check` command that [can fail while its service runs](LastSeen::NeedsStop) never excuses a stop.
+//! stop does.
 
 use super::{Executor, InvocationPurpose, Output, Verdict};
 use crate::call::{self, InvocationOrTask};
@@ -22,7 +22,7 @@ use crate::log::LogLine;
 use crate::operation::{Operation, OrderId};
 use crate::outcome::Outcome;
 use crate::reason::single_line;
-use config::{AgentRef, OperationName, ResourceId};
+use config::{OperationName, ResourceId};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -64,9 +64,6 @@ impl FailedStop {
         let outcome =
             if last_seen >= LastSeen::Running && check.lacks_program { Outcome::NotInstalled } else { check.outcome };
         let (outcome, words) = match outcome {
-            Outcome::NotRunning if last_seen.needs_stop() && matches!(self.operation.agent, AgentRef::Command(_)) => {
-                (self.outcome, "the service may still be running (its check fails) after stop failed".to_owned())
-            }
             Outcome::NotRunning => (Outcome::Ok, "the service is not running, although stop failed".to_owned()),
             Outcome::NotInstalled if last_seen.is_stopped() => {
                 (Outcome::Ok, "the service is not installed and was never started, although stop failed".to_owned())

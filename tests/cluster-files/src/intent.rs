@@ -122,14 +122,6 @@ pub struct Service {
     pub operations: Vec<Operation>,
 }
 
-impl Service {
-    /// Returns `true` if the file may let the `check` of this service fail while it runs.
-    #[must_use]
-    pub fn has_weak_check(&self) -> bool {
-        self.agent == Agent::Commands && self.meta.contains_key("tolerated-failures")
-    }
-}
-
 /// Configured operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation {

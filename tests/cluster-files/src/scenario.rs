@@ -2,7 +2,7 @@
 
 mod edit;
 
-use crate::intent::{Agent, Intent, Role, Service, Unit};
+use crate::intent::{Agent, Intent, Role, Unit};
 use edit::{Edit, edit, edit_any_parameter};
 use fastrand::Rng;
 use std::collections::{BTreeMap, BTreeSet};
@@ -75,8 +75,7 @@ pub struct Period {
     /// Units whose parameters changed in maintenance mode. They restart when it ends.
     pub deferred: BTreeSet<String>,
     /// `true` if parameters and limits must stay in their places in the file, because a move into or out of a rule
-    /// changes them. The cluster recognises a renamed resource by its parameters. And an unmanaged service with a
-    /// [weak check](crate::Service::has_weak_check) would need an operator who confirms its state.
+    /// changes them. The cluster recognises a renamed resource by its parameters.
     pub keeps_style: bool,
     /// `true` while the site holds the ticket.
     pub has_ticket: bool,
@@ -160,8 +159,7 @@ impl Scenario {
         let before = self.period.intent.clone();
         self.period.before = before.clone();
         (self.period.migrates, self.period.isolated, self.period.fences) = (None, None, false);
-        let mut services = before.units.iter().flat_map(|unit| &unit.services);
-        self.period.keeps_style = self.pause.is_some() && services.any(Service::has_weak_check);
+        self.period.keeps_style = false;
         let failed = std::mem::take(&mut self.period.failed);
         let (what, step, touched) = if !failed.is_empty() {
             ("cleanup after a failure".to_owned(), Step::Cleanup(None), failed.into_iter().collect())

@@ -230,15 +230,13 @@ pub fn start_by_hand_with_other_parameters() -> Result<(), String> {
     let file = "@DIRECTORY@/../up.$F.$PACELINE_NODE";
     let web = format!(
         "[resources.web]\nstart = 'touch {file}'\nstop = '{gone} touch @DIRECTORY@/../stopped; rm -f {file}'\n\
-         check = '{gone} kill -9 $$; test -e {file}'\nparams.F = 'zero'\nprefer.alpha = 10\n"
+         check = '{gone} exit 127; test -e {file}'\nparams.F = 'zero'\nprefer.alpha = 10\n"
     );
     with("", |sandbox| {
         sandbox.apply_services("beta", &web)?;
         let steps = [
             "paceline resource disable web --wait && paceline resource unmanage web --wait && touch gone.zero",
             "paceline resource update web F=one && paceline resource manage web && paceline wait",
-            "paceline status | grep 'was unmanaged on .*, and a change'",
-            "for node in alpha beta gamma; do paceline resource cleanup web --on $node --confirm-stopped; done",
             "test ! -e stopped && paceline resource enable web --wait",
             "paceline resource unmanage web --wait && paceline resource update web F=half && paceline wait",
             "rm up.* && touch gone.one",
@@ -247,7 +245,7 @@ pub fn start_by_hand_with_other_parameters() -> Result<(), String> {
             "paceline resource cleanup web --on alpha --confirm-stopped --wait",
             "rm gone.one && paceline resource update web F=one --wait",
             "paceline wait web started && paceline resource unmanage web --wait && mv up.one.alpha up.one.gamma",
-            "paceline resource update web F=two --wait; paceline resource manage web --wait --yes",
+            "paceline resource cleanup web --wait && paceline resource update web F=two --wait; paceline resource manage web --wait --yes",
             "paceline resource move web alpha --wait && test \"$(ls up.*)\" = up.two.alpha && paceline resource clear web",
             "paceline node maintenance alpha --wait && paceline resource update web F=three && paceline wait",
             "mv up.two.alpha up.three.alpha && paceline node standby alpha --yes --wait && test ! -e up.three.alpha",

@@ -5,7 +5,6 @@ use super::file::{APP, PlannedFile, SERVICES, host_name};
 use crate::cluster::MACHINES;
 use api::OverrideEdit;
 use api::control::{ControlRequest, PreviewCommand, RebootAction};
-use api::summary::Summary;
 use config::{JobId, NodeId, NodeMode, ResourceId, TargetRole};
 
 #[derive(Clone, Debug)]
@@ -126,19 +125,5 @@ impl PlannedWork {
             }
         }
         is_needed.then(|| Command::apply(PlannedFile { releases, is_in_maintenance: false, ..self.file.clone() }))
-    }
-
-    /// Returns a confirmation that the status asks for, if no probe could precede a change and the service is stopped.
-    pub(super) fn draw_confirmation(&mut self, status: &Summary) -> Option<Command> {
-        let is_due = |(clone, node): &(usize, NodeId)| {
-            let remedy = format!("cleanup {} --on {node} --confirm-stopped", SERVICES[*clone]);
-            status.resources.iter().any(|it| it.wait_reason.as_ref().is_some_and(|it| it.ends_with(&remedy)))
-                && self.services.instances(*clone).all(|(place, _)| node_id(place.host) != *node)
-        };
-        let (clone, node) = self.unprobed.extract_if(.., is_due).next()?;
-        let resource = ResourceId::new(SERVICES[clone]).expect("a valid name");
-        let request = ControlRequest::ConfirmStopped { resource, node };
-        let previews = vec![ControlRequest::DryRun { of: Box::new(request.clone()) }];
-        Some(Command { previews, request, host: None, file: None })
     }
 }

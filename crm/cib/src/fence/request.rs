@@ -215,7 +215,7 @@ impl Cib {
                 node.mark_offline();
                 node.was_fenced = true;
                 self.recheck_resources(&sent);
-                self.mark_node_verified(&request.target);
+                self.clear_marks(&request.target);
                 if attempt.is_none() || self.cluster().manages_nothing(&request.target) {
                     self.probe_maintenance_nodes(None);
                 }
@@ -259,7 +259,7 @@ impl Cib {
     pub fn mark_confirmed_off(&mut self, target: &NodeId, wall_ms: u64, user: Option<&str>) -> Option<ChangeNews> {
         self.status.strays.remove(target);
         let incarnation = match self.status.nodes.get(target).map_or(NodeState::Unseen, |node| node.state) {
-            NodeState::Offline if self.has_failed_probe(target) => None,
+            NodeState::Offline if self.has_failed_mark(target) => None,
             NodeState::Online { .. } | NodeState::Offline => return None,
             NodeState::Unseen => None,
             NodeState::Lost { incarnation } => Some(incarnation),

@@ -156,21 +156,6 @@ impl Definitions {
         !self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.requires).iter().all(less)
     }
 
-    /// Returns `true` if a resource may have `multiple-active = "block"`.
-    pub(crate) fn may_block_copies(&self, resource: &ResourceId) -> bool {
-        let policies = self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.multiple_active);
-        policies.contains(&Some(config::MultipleActive::Block))
-    }
-
-    /// Returns `true` if a resource has a `check` command that can fail while it runs. The command decides this,
-    /// so it holds at all times if a rule sets `tolerated-failures` for some.
-    #[must_use]
-    pub fn has_weak_check(&self, resource: &ResourceId) -> bool {
-        let limits = || self.possible_values(&self.enclosing_chain(resource.base_name()), |it| it.tolerated_failures);
-        matches!(self.resources.get(resource.base_name()), Some(AgentRef::Command(_)))
-            && limits().into_iter().any(|it| it > Some(0))
-    }
-
     /// Returns `true` if live migration may be enabled for a resource.
     pub(crate) fn may_migrate(&self, resource: &ResourceId) -> bool {
         !matches!(self.resources.get(resource.base_name()), Some(AgentRef::Command(_) | AgentRef::Service(_)))

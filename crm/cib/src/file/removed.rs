@@ -96,8 +96,6 @@ impl Cib {
         self.forget_stopped();
         self.forget_service_names();
         let renames = self.renamed_by(&config);
-        self.mark_redefined(&config);
-        let repeated = self.probe_before_file(&config, &renames);
         self.durable.removed = self.removed_by(&config, &renames);
         self.rename_resources(&renames, &config);
         keep_disabled(&mut self.durable.overrides.target_roles, &self.config, &config);
@@ -107,7 +105,7 @@ impl Cib {
         let old = self.definitions.clone();
         let before = if renames.is_empty() { Arc::clone(&old) } else { Arc::new(old.with_names(&renames)) };
         self.update_definitions();
-        self.status.nodes.keep_due_probes(&old, &self.definitions, &renames, &self.config, &repeated);
+        self.status.nodes.keep_due_probes(&old, &self.definitions, &renames, &self.config);
         self.durable.unprobed = self.cluster().unprobed_services(&BTreeSet::new());
         self.durable.redefined.extend(self.cluster().redefined_services(&before));
         for (node, id) in self.cluster().outdated_probes(&before) {
@@ -242,5 +240,6 @@ impl Cib {
             node.resources.retain(|id, history| known.resources.contains_key(id.base_name()) || !is_over(history));
         }
         self.status.fenced_for.0.retain(|resource, _| known.resources.contains_key(resource));
+        self.drop_removed_marks();
     }
 }

@@ -115,7 +115,6 @@ impl Status {
         self.fenced_for.0.values_mut().flatten().for_each(|fenced| name_keys(&mut fenced.failures, name));
         name_keys(&mut self.restarts, name);
         name_keys(&mut self.unverified, name);
-        name_keys(&mut self.parameter_digests, name);
         self.stopped = self.stopped.iter().map(name).collect();
         self.incidents.name_resources(name);
     }

@@ -101,16 +101,6 @@ impl<'r> FileChange<'r> {
     }
 }
 
-/// Returns `true` if the cluster file cannot give this definition to an instance.
-pub(crate) fn is_outdated(cib: &Cib, id: &ResourceId, started: &Definition) -> bool {
-    let (now, next) = (cib.definitions.clone(), cib.definitions.clone());
-    let file = FileChange { now, next, renames: &Renames::new(), enabled: Vec::new(), wall_ms: file_time(cib) };
-    let old = Service::of(started);
-    let differs =
-        |it: Service<'_>| it.agent != old.agent || !old.values.is_subset(&it.values) || !it.names.is_subset(&old.names);
-    file.service_in(&file.now, id.base_name()).is_some_and(differs)
-}
-
 /// Returns the time of the last change of the file. All members must evaluate rules for the same time.
 fn file_time(cib: &Cib) -> u64 {
     cib.durable.author.as_ref().map_or(0, |it| it.wall_ms)

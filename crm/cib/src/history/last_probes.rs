@@ -1,7 +1,7 @@
 //! Probes before a node leaves, after its managed services have stopped. People may have started, stopped or promoted
 //! the unmanaged ones, and no later probe would show it. A service that runs is left running, and starts nowhere else.
 
-use crate::{Cib, ProbeState};
+use crate::{Cib, Mark};
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +27,7 @@ impl Cib {
                 }
                 let all = self.status.nodes[node].resources.iter().map(|(id, _)| id);
                 for id in Vec::from_iter(all.filter(|id| self.needs_last_probe(node, id)).cloned()) {
-                    self.probe_unmanaged(node, &id);
+                    self.probe_again(node, &id);
                 }
                 self.status.nodes.get_mut(node).into_iter().for_each(|it| it.last_probes = Some(LastProbes::Due));
             }
@@ -45,7 +45,7 @@ impl Cib {
     /// Records that a node has left. Missing probes count as failed.
     pub(crate) fn fail_last_probes(&mut self, node: &NodeId) {
         for name in Vec::from_iter(self.missing_last_probes(node).cloned()) {
-            self.mark_unverified(&name, node, ProbeState::Failed);
+            self.set_mark(&name, node, self.mark(&name, node).and(Some(Mark::Failed)));
         }
     }
 
@@ -59,6 +59,8 @@ impl Cib {
 
     fn missing_last_probes(&self, node: &NodeId) -> impl Iterator<Item = &ResourceId> {
         let names = self.has_due_last_probes(node).then(|| self.definitions.resources.keys()).into_iter().flatten();
-        names.filter(|name| self.lacks_probe_result(name, node) && self.needs_last_probe(node, name))
+        let lacks_result =
+            |name| self.status.nodes.instances(name, node).map(|(_, it)| it.lacks_probe_result()).max() != Some(false);
+        names.filter(move |name| lacks_result(name) && self.needs_last_probe(node, name))
     }
 }

@@ -205,21 +205,9 @@ impl Cib {
             self.status.joining.insert(target.clone());
             return Err(format!("a quorum must first store that {resource} may run on {target}"));
         }
-        if name.brings_up() {
-            for (node, id) in self.select_instances(resource, |it| it.keeps_stickiness) {
-                self.existing_history(&node, &id).keeps_stickiness = false;
-            }
-        }
-        let is_precaution = *name == OperationName::Stop
-            && !is_manual_order(id)
-            && self.history(node, resource).is_some_and(History::was_not_found);
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.get_or_default(resource);
-        let has_failed = history.activity() == Activity::Doubtful;
-        if !is_precaution {
-            history.last_seen.record_order(operation, has_failed);
-            history.has_weak_check = operation.has_weak_check();
-        }
+        history.last_seen.record_order(operation);
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
         if name.brings_up() || *name == OperationName::Reload || history.running_definition().is_none() {
             let before = history.started.replace(Definition::of(operation));
@@ -271,74 +259,42 @@ impl Cib {
         if self.history(node, &report.resource).is_some_and(|it| it.is_from_former_monitor(report)) {
             return None;
         }
-        if is_failure(report) && self.excuse_precautionary_stop(node, report) {
-            return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
-        }
         if report.order.is_some_and(is_manual_order) && is_failure(report) {
             return Some(self.record_manual_failure(node, report));
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
-        let history = status.resources.get_or_default(&report.resource);
-        let was_absent = !history.may_run() || history.awaits_former_probe();
-        let (replacement, received) = (history.excuse_tentative_probe(report), report);
-        let report = &history.doubt_result(replacement.as_ref().unwrap_or(received).clone());
-        let has_ended = |it: &History| match report.outcome {
-            Outcome::NotRunning => it.activity() == Activity::Active || it.ran_when_last_known(),
-            Outcome::Ok => report.name == OperationName::Monitor && it.is_promoted(),
-            _ => false,
-        };
-        if self.history(node, &report.resource).is_some_and(has_ended) {
-            self.probe_maintenance_nodes(Some(&report.resource));
-        }
-        let has_arrived = |it: &History| match report.outcome {
-            Outcome::Ok => was_absent && !self.definitions.may_run_everywhere(&report.resource),
-            Outcome::Promoted => !it.is_promoted(),
-            _ => false,
-        };
-        if report.is_probe() && self.history(node, &report.resource).is_some_and(has_arrived) {
-            self.probe_former_places(node, &report.resource);
-        }
+        let report = &status.resources.get_or_default(&report.resource).doubt_result(report.clone());
+        self.follow_move(node, report);
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);
         let is_outdated = pending.is_some_and(|it| it.is_outdated);
         let excused = report.is_probe() && without_quorum || is_outdated && report.outcome == Outcome::NotRunning;
-        let released = self.history(node, &report.resource).is_some_and(|history| history.released);
-        let stopped_by_hand =
-            released && report.name == OperationName::Monitor && report.outcome == Outcome::NotRunning;
-        let counts = is_failure(report)
-            && !excused
-            && !stopped_by_hand
-            && !self.cluster().ignores_failure(&report.resource, report);
+        let counts = is_failure(report) && !excused && !self.cluster().ignores_failure(&report.resource, report);
         let fatal = match report.name {
             OperationName::Start => self.config.properties.start_failure_is_fatal,
             name => name == OperationName::Stop,
         };
         let expiry = self.definitions.failure_timeout(&report.resource);
         let was_sent = self.status.nodes.was_sent_to(&report.resource, node);
-        let ends_redefinition = report.name.brings_up() || !is_outdated && self.shows_old_definition(node, report);
-        let has_run = self.history(node, &report.resource).is_some_and(|it| it.runs_since != 0);
-        let may_be_outdated = self.history(node, &report.resource).is_some_and(|it| {
-            let was_unmanaged = || it.ran_when_last_known() && self.probe_state(&report.resource, node).is_some();
-            let is_single = report.is_probe() || report.name == OperationName::Stop;
-            (is_single && (it.is_redefined || was_unmanaged()) || is_outdated)
-                && self.definitions.is_probed(&report.resource, node)
-        });
+        let was_unmanaged = self.mark(&report.resource, node).is_some()
+            && (report.is_probe() || report.name == OperationName::Stop)
+            && self.history(node, &report.resource).is_some_and(|it| it.may_run() && !it.has_just_sent());
+        let may_be_outdated = (was_unmanaged || is_outdated) && self.definitions.is_probed(&report.resource, node);
         self.status.calls += 1;
         let call = self.status.calls;
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.get_or_default(&report.resource);
         // An order that is no longer pending had timed out at the DC, and that failure was counted.
-        history.released = false;
         let pending = report.order.and_then(|order| history.pending.remove(&order));
         if history.pending.is_empty() {
             // This frees more memory than the rest of the history has.
             history.pending.clear();
         }
         let is_down = report.name == OperationName::Stop || report.outcome == Outcome::NotRunning;
-        if is_down && !counts && (stopped_by_hand || pending.as_ref().is_some_and(|pending| pending.doubted)) {
+        if is_down && !counts && pending.as_ref().is_some_and(|pending| pending.doubted) {
             // Without this result, a recorded migration shows that the service may run here. Otherwise a probe must.
-            history.started.take_if(|_| !stopped_by_hand);
-            if stopped_by_hand || !was_sent {
+            history.started = None;
+            if !was_sent {
                 history.reset_for_probe(call);
             }
             return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
@@ -359,8 +315,6 @@ impl Cib {
         history.setbacks.add_result(report, counts, wall_ms);
         let last_failure = history.last_failure.clone();
         history.keep_record(record);
-        let is_former_monitor = history.is_redefined && report.interval.is_some();
-        history.is_redefined &= !ends_redefinition && history.activity() != Activity::Inactive;
         if excused {
             history.last_failure = last_failure;
         }
@@ -368,23 +322,17 @@ impl Cib {
             self.status.nodes.doubt_pending_orders(&report.resource, node);
         }
         self.status.nodes.drop_ended_migrations(&report.resource);
-        if report.is_probe() && self.check_former_definition(node, report)
-            || is_former_monitor && self.doubt_former_monitor(node, &report.resource)
-        {
-            return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
-        }
         if may_be_outdated && self.history(node, &report.resource).is_some_and(|it| it.activity() == Activity::Inactive)
         {
             // The agent may have got an old definition, and people may have started the service with the new one.
             self.probe_again(node, &report.resource);
-            if report.name == OperationName::Stop && !self.definitions.may_run_everywhere(&report.resource) {
-                self.existing_history(node, &report.resource).keeps_stickiness |= has_run;
+            if report.name == OperationName::Stop {
+                // Otherwise a probe that always fails would alternate with stops.
+                self.set_mark(&report.resource, node, None);
             }
-        } else if !self.probe_rejected_definition(node, report) {
-            self.existing_history(node, &report.resource).has_tentative_probe &= !report.is_probe();
-            self.verify(node, report);
+        } else if report.name != OperationName::Notify {
+            self.update_marks(node, report);
         }
-        let report = if replacement.is_some() { received } else { report };
         Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() })
     }
 
@@ -410,10 +358,10 @@ impl Cib {
         node: Option<&NodeId>,
         is_stopped: bool,
     ) -> Result<(), RefusedChange> {
-        let unknown = resource.filter(|it| !self.status.nodes.knows(it) && !self.status.unverified.contains_key(*it));
+        let unknown = resource.filter(|it| !self.status.nodes.knows(it));
         unknown.map_or(Ok(()), |it| self.cluster().check_resource(it))?;
         node.map_or(Ok(()), |it| self.cluster().check_node(it))?;
-        resource.zip(node).filter(|_| is_stopped).map_or(Ok(()), |(name, node)| self.check_confirmation(name, node))
+        resource.zip(node).filter(|_| is_stopped).map_or(Ok(()), |(name, node)| self.confirmable(name, node).map(drop))
     }
 
     /// Deletes failures and histories, so that resources are probed again. `None` selects all. With `is_stopped`, an
@@ -426,14 +374,14 @@ impl Cib {
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         self.check_cleanup(resource, node, is_stopped)?;
         let wanted = resource.map(|it| self.definitions.primitives(it));
-        let unmanaged = resource.map(|_| self.cluster().adoptable_instances(node)).unwrap_or_default();
         let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
         let is_meant =
             |id: &ResourceId| wanted.as_ref().is_none_or(|all| all.iter().any(|it| it.as_str() == id.base_name()));
-        let (mut sent, mut adopted) = (Vec::new(), Vec::new());
-        let stopped_on = node.filter(|_| is_stopped);
-        let confirmed =
-            stopped_on.map(|node| Vec::from_iter(wanted.iter().flatten().flat_map(|it| self.missing_stops(it, node))));
+        if let Some((resource, node)) = resource.zip(node).filter(|_| is_stopped) {
+            self.confirmable(resource, node)?.iter().for_each(|it| self.confirm_stopped(it, node));
+            cleaned = true;
+        }
+        let mut sent = Vec::new();
         for (name, status) in self.status.nodes.iter_mut() {
             if node.is_some_and(|node| node != name) {
                 continue;
@@ -441,25 +389,16 @@ impl Cib {
             let gets_no_probe =
                 matches!(status.state, NodeState::Lost { .. }) || status.last_probes == Some(crate::LastProbes::Done);
             for (resource, history) in status.resources.select_mut(|id, _| is_meant(id)) {
-                if confirmed.as_ref().is_some_and(|it| it.contains(resource)) {
-                    history.confirm_stop();
-                    cleaned = true;
-                    continue;
-                }
-                // Only these results show that the service may run.
-                if gets_no_probe && history.activity() == Activity::Doubtful {
+                // Only these results show that the service may run, or that a removed one has stopped.
+                if gets_no_probe && history.activity() == Activity::Doubtful
+                    || is_stopped && !self.config.resources.contains_key(resource.base_name())
+                {
                     cleaned |= history.clear_failures();
                     continue;
                 }
                 sent.extend(history.has_sent().then(|| resource.clone()));
                 cleaned |= history.clear_results(resource);
-                adopted.extend(unmanaged.get(&(name.clone(), resource.clone())));
             }
-        }
-        adopted.iter().for_each(|(node, id)| self.adopt(node, id));
-        if let Some(node) = stopped_on {
-            self.confirm_stopped(node, is_meant);
-            cleaned = true;
         }
         self.recheck_resources(&sent);
         Ok(cleaned.then(|| ChangeNews::Cleaned { resource: resource.cloned(), node: node.cloned() }))
@@ -503,7 +442,7 @@ impl History {
         }
         // Usually the agent then counts as unusable on the node. But this service was configured and installed.
         if report.outcome.is_agent_error() && report.is_probe() && self.ran_when_last_known() {
-            report.outcome = Outcome::Error;
+            (report.outcome, report.lacks_program) = (Outcome::Error, true);
         }
         report
     }
@@ -581,21 +520,27 @@ impl History {
         (self.setbacks, self.notification_error) = (FailureSeries::default(), None);
         self.kept_since_ms = self.changed_ms().filter(|_| self.activity() == Activity::Active);
         let known = self.clear_failures() || !self.records.is_empty();
-        if self.last_seen.needs_stop() && self.runs_since == 0 {
-            self.runs_since = self.last_call();
-        }
+        self.keep_definition();
         if !self.pending.values().any(|pending| pending.key.name.ends_monitors()) {
             self.records = self.last_known_record(resource).into_iter().collect();
         }
         known
     }
 
+    /// Makes the next probe use the definition of the last start, unless a probe or a stop has shown the end of the
+    /// service. A monitor does not show it: people may have restarted the service just then.
+    pub(super) fn keep_definition(&mut self) {
+        if self.last_seen >= LastSeen::Running && self.runs_since == 0 {
+            self.runs_since = self.last_call();
+        }
+    }
+
     /// Replaces all results by a probe that has found the service stopped.
-    fn confirm_stop(&mut self) {
-        let Some(mut record) = self.last_record().cloned() else { return };
+    pub(super) fn confirm_stop(&mut self) {
+        let Some(mut record) = self.last_record().cloned() else { return *self = History::default() };
         let report = &mut record.report;
         (report.name, report.interval) = (OperationName::Monitor, None);
-        (report.outcome, report.expect) = (Outcome::NotRunning, Outcome::NotRunning);
+        (report.outcome, report.expect, report.lacks_program) = (Outcome::NotRunning, Outcome::NotRunning, false);
         *self = History { records: vec![record], pending: std::mem::take(&mut self.pending), ..History::default() };
     }
 

@@ -66,7 +66,6 @@ impl Cib {
         self.durable.stored_by = self.stored_by();
         self.durable.strays.clone_from(&self.status.strays);
         self.durable.unverified.clone_from(&self.status.unverified);
-        self.durable.parameter_digests.clone_from(&self.status.parameter_digests);
         self.durable.unprobed = self.cluster().unprobed_services(&self.durable.unprobed);
         let may_run_services = |node: &NodeId| self.config.is_remote(node) && !self.status.nodes.is_off(node);
         self.durable.inventory_due.retain(may_run_services);

@@ -66,13 +66,7 @@ impl History {
     #[must_use]
     pub fn last_known(&self, resource: &ResourceId) -> Option<History> {
         let (runs_since, started) = (self.runs_since, self.running_definition().cloned());
-        let known = History {
-            runs_since,
-            started,
-            last_seen: self.last_seen,
-            is_redefined: self.is_redefined,
-            ..History::default()
-        };
+        let known = History { runs_since, started, last_seen: self.last_seen, ..History::default() };
         if let Some(record) = self.last_known_record(resource) {
             return Some(History { records: vec![record], ..known });
         }

@@ -36,7 +36,6 @@ impl Nodes {
         new: &Definitions,
         renames: &Renames,
         configured: &Config,
-        repeated: &BTreeSet<(NodeId, ResourceId)>,
     ) {
         if !self.keys().any(|node| old.is_remote(node)) {
             return;
@@ -53,11 +52,9 @@ impl Nodes {
             let ends =
                 |node: &NodeId| !old.may_skip_probe(resource, node) && (is_removed || new.may_skip_probe(name, node));
             let remote = self.iter_mut().filter(|(node, it)| new.is_remote(node) && it.state != NodeState::Offline);
-            for (node, status) in remote.filter(|(node, _)| old.is_remote(node) && ends(node)) {
+            for (_, status) in remote.filter(|(node, _)| old.is_remote(node) && ends(node)) {
                 for id in instances.iter().copied().chain(instances.is_empty().then_some(name)) {
-                    if !repeated.contains(&(node.clone(), id.clone())) {
-                        status.require_probe(id);
-                    }
+                    status.require_probe(id);
                 }
             }
         }

@@ -138,19 +138,14 @@ impl Draft<'_> {
         }
     }
 
-    /// Adds the stickiness of a resource that is active or restarts on exactly one node, if this node is allowed.
+    /// Adds the stickiness of a resource that is active on exactly one node, if this node is allowed.
     fn add_stickiness(&mut self, resource: ResourceIx) {
         let here = &self.facts[resource];
         let stickiness = here.meta.stickiness.map_or(0, |score| score.value());
         if !self.managed[resource.at()] || stickiness < 1 {
             return;
         }
-        // A copy that is only suspected must not draw the resources that it needs to its node.
-        let node = match (&here.on[..], here.restarts_on) {
-            (&[node], _) if !here.history.iter().any(|(on, it)| *on == node && it.unverified) => node,
-            (_, Some(node)) => node,
-            (_, None) => return,
-        };
+        let [node] = here.on[..] else { return };
         if self.facts.options.symmetric_cluster || self.scores[(resource, node)] != ABSENT {
             self.add_score(resource, node, stickiness);
             self.note_cause(|| ScoreCause::Stickiness);

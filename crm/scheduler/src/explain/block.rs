@@ -67,14 +67,7 @@ impl Explainer<'_, '_> {
         let here = &self.facts[resource];
         let base = &here.base;
         if let Some(reason) = &here.blocked {
-            // No probe shows the stop of such a service.
-            let has_weak_check = here.meta.tolerated_failures.is_some()
-                && matches!(here.agent.as_deref(), Some(config::AgentRef::Command(_)));
-            let remedy = match here.failed_on.first().filter(|_| has_weak_check && **reason == Reason::SeveralActive) {
-                Some(&node) => Remedy::confirm_stop(base, &self.node_name(node)),
-                None => Remedy::cleanup(base),
-            };
-            return Some(Obstacle::of(format!("it is blocked: {reason}")).with_remedy(Some(remedy)));
+            return Some(Obstacle::of(format!("it is blocked: {reason}")).with_remedy(Some(Remedy::cleanup(base))));
         }
         if let Some(reason) = &self.assignment.frozen[resource.at()] {
             return Some(Obstacle::of(format!("it is left as it is: {reason}")));

@@ -47,12 +47,6 @@ impl Remedy {
         let command = format!("paceline resource cleanup {}", without_number(resource));
         Remedy::new(command, "deletes its failures and probes it again; fix their cause first")
     }
-
-    /// Returns the command that confirms that a resource is stopped on a node.
-    pub(super) fn confirm_stop(resource: &str, node: &str) -> Remedy {
-        let command = format!("paceline resource cleanup {} --on {node} --confirm-stopped", without_number(resource));
-        Remedy::new(command, format!("ends the block; first make sure that it is stopped on {node}"))
-    }
 }
 
 impl Explainer<'_, '_> {

@@ -35,9 +35,6 @@ impl Explainer<'_, '_> {
             ScoreCause::Stickiness if self.assignment.outlook[entry.node.at()].unclean => {
                 "it ran here according to the last report (stickiness)".to_string()
             }
-            ScoreCause::Stickiness if self.facts[entry.resource].restarts_on == Some(entry.node) => {
-                "it ran here last (stickiness)".to_string()
-            }
             ScoreCause::Stickiness if self.stays_for_job(entry.resource) => {
                 "it stays here until a running job has ended".to_string()
             }

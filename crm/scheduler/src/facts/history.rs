@@ -71,9 +71,6 @@ impl DeferredResults {
         if history.unconfirmed {
             facts.resources[resource.at()].unconfirmed_on.push(node);
         }
-        if history.keeps_stickiness {
-            facts.resources[resource.at()].restarts_on = Some(node);
-        }
         if history.operations.is_empty() {
             return;
         }

@@ -78,8 +78,6 @@ pub struct Resource<'a> {
     pub known_on: Vec<NodeIx>,
     /// Nodes on which it ran or may have, so that a probe is due whatever the constraints say.
     pub(crate) unconfirmed_on: Vec<NodeIx>,
-    /// Node on which it has stopped for a restart, and keeps its stickiness.
-    pub(crate) restarts_on: Option<NodeIx>,
     /// Recorded histories by node.
     pub history: Vec<(NodeIx, &'a situation::ResourceHistory)>,
     /// Name in the last history that was read. It can have an instance number that the resource does not have now.
@@ -189,7 +187,6 @@ impl<'a> Resource<'a> {
             failed_on: Vec::new(),
             known_on: Vec::new(),
             unconfirmed_on: Vec::new(),
-            restarts_on: None,
             history: Vec::new(),
             recorded_name: None,
             blocked: None,

@@ -88,7 +88,6 @@ impl fmt::Display for Reason {
             Reason::Assigned(Role::Promoted) => "it is selected for promotion",
             Reason::Assigned(_) => "it is assigned to this node",
             Reason::StopAll => "stop-all-resources is set",
-            Reason::Unverified => "it was unmanaged, and its check can fail while it runs",
             Reason::NotConfigured => "it is no longer configured",
             Reason::Maintenance => "it is in maintenance mode",
             Reason::OtherRole => "the monitor is for another role",

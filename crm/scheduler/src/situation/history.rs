@@ -22,13 +22,6 @@ pub struct ResourceHistory {
     /// `true` if the resource may run, and a probe must confirm its state, even on a node without resource discovery.
     #[serde(default)]
     pub unconfirmed: bool,
-    /// Set if the resource may run although its probe has not found it. It is stopped as after a failed probe,
-    /// regardless of `on-fail`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub unverified: bool,
-    /// Set if the stopped resource still has its stickiness on this node, because its restart is not complete.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub keeps_stickiness: bool,
     /// Last call of each operation, from the oldest to the newest (see [`sort_operations`]).
     #[serde(deserialize_with = "read_operations")]
     pub operations: Vec<OperationHistory>,

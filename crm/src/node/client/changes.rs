@@ -6,6 +6,7 @@ use crate::node::member::clients::unsynced_refusal;
 use crate::node::scheduler_request::RequestSubject;
 use crate::planning::roll_out::is_on;
 use crate::planning::{frozen_at, unmanaged_at};
+use crate::schedule::Wait;
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal, Revocation};
 use api::{Attribute, AttributeTarget, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange};
@@ -156,7 +157,7 @@ pub(crate) fn apply(
         let change = CibChange::Configure { view, base, text, author };
         return member.controller.repair_fencing(client, config, change, now.at).map(|()| None);
     }
-    member.controller.ask_members(client, (text, &config), base, author, now.at);
+    member.controller.ask_members(client, text, base, author, now.at);
     Ok(None)
 }
 
@@ -238,7 +239,7 @@ fn check_restart(member: &Member, now: Moment, resource: &ResourceId) -> Result<
         .iter()
         .any(|name| !member.cib().status.nodes.active_nodes(name).is_empty());
     if !running {
-        let why = member.cib().describe_unverified(resource).unwrap_or_else(|| "it does not run".to_owned());
+        let why = Wait::describe_confirmation(member.cib(), resource).unwrap_or_else(|| "it does not run".to_owned());
         let message = format!("{resource} was not restarted: {why}");
         let hint = format!("see why: paceline explain {resource}");
         return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));

@@ -25,7 +25,7 @@ const NOT_FOUND: i32 = 127;
 enum Step {
     /// All three commands end with this code.
     Break(&'static str, i32),
-    /// The check fails, if the service was started with `tolerated-failures`.
+    /// The check reports that the service runs, but is not healthy.
     FailCheck(&'static str),
     Repair(&'static str),
     /// An operator stops the service where it runs.
@@ -38,8 +38,8 @@ enum Step {
     RemoveOption,
     ChangeParameter,
     RenameAndChange,
-    /// One file makes the resource managed and renames it; with `true`, it also changes it.
-    ManageAndRename(bool),
+    /// One file makes the resource managed and renames it.
+    ManageAndRename,
     /// The next change of the file adds the resource again.
     Delete,
     Cleanup,
@@ -58,27 +58,27 @@ enum Step {
 
 struct Scenario {
     cluster: Cluster,
-    has_weak_check: bool,
+    tolerates_failures: bool,
     is_managed: bool,
     name: &'static str,
     parameter: u32,
     /// Hosts whose check fails until the service has stopped there.
-    weak_hosts: Vec<&'static str>,
+    unhealthy_hosts: Vec<&'static str>,
     /// Host whose daemon has left permanently.
     absent: Option<&'static str>,
 }
 
 impl Scenario {
     /// Returns a cluster in which the service runs on `place`.
-    fn new(place: &'static str, has_weak_check: bool) -> Scenario {
+    fn new(place: &'static str, tolerates_failures: bool) -> Scenario {
         let cluster = Cluster::new(THREE, &file(THREE, &far()));
         let mut scenario = Scenario {
             cluster,
-            has_weak_check,
+            tolerates_failures,
             is_managed: true,
             name: NAMES[0],
             parameter: 0,
-            weak_hosts: vec![],
+            unhealthy_hosts: vec![],
             absent: None,
         };
         scenario.cluster.same.insert(NAMES[1].to_owned(), NAMES[0].to_owned());
@@ -94,7 +94,7 @@ impl Scenario {
 
     fn apply_file(&mut self, rest: &str) {
         let Scenario { name, parameter, is_managed, .. } = self;
-        let option = if self.has_weak_check { "tolerated-failures = 3" } else { "" };
+        let option = if self.tolerates_failures { "tolerated-failures = 3" } else { "" };
         let tables = format!(
             "{}[resources.{name}]\nstart = 'up'\nstop = 'down'\ncheck = 'check'\nparams = {{ p = '{parameter}' }}\n\
              stickiness = 100\nmanaged = {is_managed}\n{option}\n{rest}\n",
@@ -126,9 +126,9 @@ impl Scenario {
         let all = ["start", "stop", "check"];
         match step {
             Step::Break(host, code) => self.set_answers(host, &all, Some(code)),
-            Step::FailCheck(host) if self.has_weak_check && self.runs_on(host) => {
-                self.set_answers(host, &["check"], Some(1));
-                self.weak_hosts.push(host);
+            Step::FailCheck(host) if self.runs_on(host) => {
+                self.set_answers(host, &["check"], Some(config::UNHEALTHY_EXIT_CODE));
+                self.unhealthy_hosts.push(host);
             }
             Step::FailCheck(_) => {}
             Step::Repair(host) => self.set_answers(host, &all, None),
@@ -143,14 +143,10 @@ impl Scenario {
                 self.request(ControlRequest::Override { edit });
             }
             Step::Manage(is_managed) => self.change(|it| it.is_managed = is_managed),
-            Step::RemoveOption => self.change(|it| it.has_weak_check = false),
+            Step::RemoveOption => self.change(|it| it.tolerates_failures = false),
             Step::ChangeParameter => self.change(|it| it.parameter += 1),
             Step::RenameAndChange => self.change(|it| (it.name, it.parameter) = (NAMES[1], it.parameter + 1)),
-            Step::ManageAndRename(changes) => {
-                self.change(|it| {
-                    (it.is_managed, it.name, it.parameter) = (true, NAMES[1], it.parameter + u32::from(changes))
-                });
-            }
+            Step::ManageAndRename => self.change(|it| (it.is_managed, it.name) = (true, NAMES[1])),
             Step::Delete => self.request(apply(&file(THREE, &far()))),
             Step::Cleanup => self.request(ControlRequest::Cleanup { resource: None, node: None }),
             Step::CleanupOn(host) => self.request(ControlRequest::Cleanup { resource: None, node: Some(node(host)) }),
@@ -193,9 +189,9 @@ impl Scenario {
     fn wait(&mut self, seconds: u64) {
         for _ in 0..seconds {
             self.cluster.pass_with_losses(Duration::from_secs(1));
-            for host in std::mem::take(&mut self.weak_hosts) {
+            for host in std::mem::take(&mut self.unhealthy_hosts) {
                 if self.runs_on(host) {
-                    self.weak_hosts.push(host);
+                    self.unhealthy_hosts.push(host);
                 } else {
                     self.set_answers(host, &["check"], None);
                 }
@@ -218,8 +214,8 @@ impl Scenario {
     }
 
     /// Takes the steps, each followed by its seconds, and then asks the cluster to move the service away from `place`.
-    fn run(place: &'static str, has_weak_check: bool, steps: &[(Step, u64)]) -> Result<(), String> {
-        let mut scenario = Scenario::new(place, has_weak_check);
+    fn run(place: &'static str, tolerates_failures: bool, steps: &[(Step, u64)]) -> Result<(), String> {
+        let mut scenario = Scenario::new(place, tolerates_failures);
         let release = [Step::Ban(place, true), Step::Manage(true), Step::Maintenance(place, false)].map(|it| (it, 15));
         let result = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
             for (step, seconds) in steps.iter().chain(&release) {
@@ -227,7 +223,7 @@ impl Scenario {
                 scenario.wait(*seconds);
             }
         }));
-        result.map_err(|_| format!("{place}, {has_weak_check}, {steps:?}\n{}", scenario.cluster.last_events(60)))
+        result.map_err(|_| format!("{place}, {tolerates_failures}, {steps:?}\n{}", scenario.cluster.last_events(60)))
     }
 }
 
@@ -284,9 +280,9 @@ fn a_restarted_daemon_knows_that_a_failed_service_was_started() {
 
 #[test]
 fn a_renamed_and_changed_service_waits_if_its_probe_may_miss_the_old_one() {
-    for (has_weak_check, fault) in [(true, Step::FailCheck("alpha")), (false, Step::Break("alpha", NOT_FOUND))] {
+    for (tolerates_failures, fault) in [(true, Step::FailCheck("alpha")), (false, Step::Break("alpha", NOT_FOUND))] {
         let steps = [Step::Manage(false), Step::Maintenance("alpha", true), fault, Step::RenameAndChange];
-        Scenario::run("alpha", has_weak_check, &steps.map(|it| (it, 2))).unwrap();
+        Scenario::run("alpha", tolerates_failures, &steps.map(|it| (it, 2))).unwrap();
     }
 }
 
@@ -310,14 +306,13 @@ fn no_second_copy_follows_a_start_by_hand_where_the_agent_is_broken() {
         let begin = [&resource[..], &nodes, &[&resource[..], &nodes].concat()][random.usize(..3)].to_vec();
         let (is_unmanaged, broken) =
             (matches!(begin[0], Manage(_)), Break(host, [NOT_FOUND, NOT_EXECUTABLE][random.usize(..2)]));
-        let (before, after) = [(broken, broken), (Repair(host), broken), (Repair(host), Repair(host))]
-            [random.usize(usize::from(place == host)..3)];
-        let is_weak = random.u8(..3) == 0;
-        let (before, after) = if is_weak { (Repair(host), FailCheck(host)) } else { (before, after) };
-        let mut steps: Vec<_> = [before, Cleanup].into_iter().chain(begin).map(|it| (it, 1)).collect();
+        let after = if random.bool() { broken } else { Repair(host) };
+        let is_unhealthy = random.u8(..3) == 0;
+        let after = if is_unhealthy { FailCheck(host) } else { after };
+        let mut steps: Vec<_> = begin.into_iter().map(|it| (it, 1)).collect();
         let restarts = [KillDaemon(host), KillDaemon(place), RestartMembers];
-        let others = [Cleanup, CleanupOn(host), RenameAndChange, ChangeParameter];
-        let ends = [Manage(true), ManageAndRename(false), ManageAndRename(true), Delete, Maintenance(host, false)];
+        let others = [Cleanup, CleanupOn(host), ChangeParameter];
+        let ends = [Manage(true), ManageAndRename, Maintenance(host, false)];
         let losses = [Maintenance(place, false), StopDaemon(place), Ban(place, true), StopDaemon(host)];
         // Only an unmanaged resource stays stopped for certain until the operator starts it.
         let mut noise = if is_unmanaged { [&restarts[..], &others].concat() } else { Vec::new() };
@@ -333,14 +328,14 @@ fn no_second_copy_follows_a_start_by_hand_where_the_agent_is_broken() {
         }
         // Requests go to beta.
         steps.extend((host != "beta" && random.bool()).then_some((Leave(host), 1)));
-        let result = Scenario::run(place, is_weak, &steps);
+        let result = Scenario::run(place, is_unhealthy, &steps);
         failures.extend(result.err().map(|text| format!("to repeat it: SEED={seed}: {text}")));
     }
     assert!(failures.is_empty(), "{} scenarios failed\n{}", failures.len(), failures.join("\n"));
 }
 
 #[test]
-fn an_inconclusive_probe_ends_the_transition_before_its_start() {
+fn a_probe_that_fails_after_each_stop_does_not_repeat_it() {
     use Step::*;
     let steps = [Manage(false), StopByHand, StartByHand("beta"), FailCheck("beta"), KillDaemon("alpha"), Manage(true)];
     Scenario::run("alpha", true, &steps.map(|it| (it, 2))).unwrap();
@@ -363,10 +358,10 @@ impl Scenario {
 #[test]
 #[ignore = "slow"]
 fn a_start_waits_for_the_operator_if_the_agent_was_lost_in_maintenance() {
-    use Step::{Break, Cleanup, KillDaemon, Manage, RenameAndChange, RestartMembers, StopByHand, StopDaemon};
+    use Step::{Break, Cleanup, KillDaemon, Manage, ManageAndRename, RestartMembers, StopByHand, StopDaemon};
     for host in ["gamma", "far"] {
         let lost = [Manage(false), StopByHand, Break(host, NOT_FOUND), Manage(true), RestartMembers, Cleanup];
-        let later = [KillDaemon(host), StopDaemon(host), RenameAndChange, RestartMembers];
+        let later = [KillDaemon(host), StopDaemon(host), ManageAndRename, RestartMembers];
         let (mut scenario, note) = Scenario::after(&[&lost[..], &later].concat());
         assert!(
             note.ends_with(&format!("then run: paceline resource cleanup site --on {host} --confirm-stopped")),
@@ -404,16 +399,11 @@ fn a_disabled_service_that_cannot_be_checked_is_not_shown_as_stopped() {
 
 #[test]
 #[ignore = "slow"]
-fn a_probe_that_fails_in_maintenance_outlasts_its_node_and_its_resource() {
+fn a_probe_that_fails_in_maintenance_outlasts_its_node_and_its_name() {
     use Step::*;
     for host in ["gamma", "far"] {
         let moved = [Manage(false), StopByHand, StartByHand(host), Break(host, NOT_FOUND), Cleanup];
-        let ends: [&[Step]; 4] = [
-            &[Leave(host)],
-            &[Delete],
-            &[Delete, RestartMembers, ManageAndRename(true)],
-            &[Leave(host), Delete, ManageAndRename(true)],
-        ];
+        let ends: [&[Step]; 2] = [&[Leave(host)], &[RestartMembers, ManageAndRename]];
         for end in ends {
             let (scenario, note) = Scenario::after(&[&moved, end, &[Manage(true)]].concat());
             assert!(
@@ -423,24 +413,6 @@ fn a_probe_that_fails_in_maintenance_outlasts_its_node_and_its_resource() {
             );
         }
     }
-}
-
-#[test]
-fn a_service_that_was_deleted_in_maintenance_waits_under_its_next_name() {
-    use Step::*;
-    let (_, note) = Scenario::after(&[
-        Manage(false),
-        StopByHand,
-        Cleanup,
-        StartByHand("gamma"),
-        Break("gamma", NOT_FOUND),
-        Delete,
-        ManageAndRename(true),
-    ]);
-    assert!(note.ends_with("--on gamma --confirm-stopped"), "{note}");
-    let moved = [Maintenance("far", true), Maintenance("gamma", true), StopByHand, StartByHand("gamma")];
-    let steps = moved.into_iter().chain([Break("gamma", NOT_EXECUTABLE), Delete, Maintenance("gamma", false)]);
-    Scenario::run("far", false, &Vec::from_iter(steps.map(|it| (it, 1)))).unwrap();
 }
 
 #[test]
@@ -479,15 +451,15 @@ fn a_node_with_an_unverified_service_is_removed_only_when_it_is_off() {
 }
 
 #[test]
-fn a_confirmation_counts_for_a_node_in_maintenance_but_not_before_the_question() {
+fn a_confirmation_counts_for_a_node_in_maintenance() {
     use Step::*;
     let (mut scenario, _) =
         Scenario::after(&[Maintenance("gamma", true), Manage(false), StopByHand, Break("gamma", NOT_FOUND), Cleanup]);
+    scenario.take(Manage(true));
     for copies in [0, 1] {
-        scenario.request(confirm_stopped("web", "gamma"));
-        scenario.take(Manage(true));
         scenario.wait(20);
         assert_eq!(scenario.cluster.running.len(), copies);
+        scenario.request(confirm_stopped("web", "gamma"));
     }
 }
 
@@ -531,7 +503,7 @@ fn a_start_waits_if_maintenance_ends_before_a_restarted_daemon_has_reported() {
 #[test]
 fn a_service_that_was_started_by_hand_is_found_if_one_file_renames_and_manages_it() {
     let steps = [Step::Manage(false), Step::StopByHand, Step::Cleanup, Step::StartByHand("gamma")];
-    let (scenario, _) = Scenario::after(&[&steps[..], &[Step::ManageAndRename(false)]].concat());
+    let (scenario, _) = Scenario::after(&[&steps[..], &[Step::ManageAndRename]].concat());
     assert!(scenario.runs_on("gamma"));
 }
 
@@ -621,20 +593,20 @@ fn a_node_is_probed_before_it_leaves() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn a_start_waits_if_the_agent_was_missing_before_the_maintenance() {
+fn a_node_that_lacked_the_agent_before_an_unmanaged_period_needs_no_confirmation() {
     use Step::*;
     let (lose, gamma) = (Break("gamma", NOT_FOUND), |on| Maintenance("gamma", on));
-    let cases: [(&[Step], &[Step]); 4] = [
+    let cases: [(&[Step], &[Step]); 5] = [
         (&[lose, Cleanup, Manage(false)], &[]),
-        (&[lose, Manage(false), Fence("gamma")], &[]),
+        // The last probe had found the agent.
+        (&[lose, Manage(false)], &[RestartMembers]),
+        (&[lose, gamma(true), Manage(false)], &[Cleanup]),
         (&[Delete, gamma(true), lose, Manage(true), Manage(false)], &[]),
-        (&[lose, Cleanup, Manage(false)], &[Leave("gamma")]),
+        (&[lose, Manage(false)], &[Leave("gamma")]),
     ];
     for (before, after) in cases {
-        let (_, note) =
-            Scenario::after(&[before, &[StopByHand, StartByHand("gamma")], after, &[Manage(true)]].concat());
-        assert!(note.ends_with("--on gamma --confirm-stopped"), "{before:?}: {note}");
+        let (scenario, note) = Scenario::after(&[before, &[StopByHand], after, &[Manage(true)]].concat());
+        assert!(scenario.runs_on("beta"), "{before:?}: {note}\n{}", scenario.cluster.last_events(40));
     }
 }
 
@@ -722,27 +694,6 @@ fn a_service_that_was_stopped_by_hand_is_not_left_running() {
     let (scenario, _) =
         Scenario::after(&[Maintenance("alpha", true), StopByHand, Leave("alpha"), Maintenance("alpha", false)]);
     assert!(scenario.runs_on("beta") && scenario.cluster.fenced.is_empty());
-}
-
-#[test]
-fn an_unmanaged_service_is_probed_when_its_resource_is_deleted() {
-    use Step::*;
-    for fault in [Repair("far"), Break("far", NOT_EXECUTABLE)] {
-        let steps = [Manage(false), StopByHand, Cleanup, StartByHand("far"), fault, Delete, Leave("far")];
-        Scenario::run("alpha", false, &steps.map(|it| (it, 2))).unwrap();
-    }
-}
-
-#[test]
-fn a_node_in_maintenance_is_probed_when_a_clone_gets_a_lower_limit() {
-    let text = "[resources.many]\nagent = 'ocf:test:Dummy'\n[clones.all]\nresource = 'many'\navoid = 'gamma'\n";
-    let mut cluster = Cluster::idle(THREE, text);
-    cluster.change("beta", node_mode("gamma", Some(NodeMode::Maintenance)));
-    cluster.pass(Duration::from_secs(10));
-    cluster.running.insert((node("gamma"), "many".to_owned()));
-    cluster.change_file("beta", &format!("{text}replicas = 2"));
-    cluster.pass(Duration::from_secs(30));
-    assert!(cluster.summary("beta").resources[0].nodes.contains(&node("gamma")));
 }
 
 #[test]

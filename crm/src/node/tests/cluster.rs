@@ -644,13 +644,15 @@ impl Cluster {
         self.arrived.take_if(|it| *it == here);
         let whats = [format!("{action} {name}"), format!("{action} {name} on {}", running.node)];
         self.calls.extend(whats.clone().map(|what| (what, env.clone())));
+        let by_file = format!("{action} {real}");
         let fails = whats.iter().any(|what| self.failing.contains(what))
-            || env.contains_key("OCF_RESKEY_file") && self.failing.contains(&format!("{action} {real}"))
+            || env.contains_key("OCF_RESKEY_file") && self.failing.contains(&by_file)
             || action == "start" && running.invocation.env.get("OCF_RESKEY_ip").is_some_and(|ip| ip == "0");
         let code = match action {
             _ if fails => 1,
             _ if self.answers.contains_key(&whats[0]) => self.answers[&whats[0]],
             _ if self.answers.contains_key(&whats[1]) => self.answers[&whats[1]],
+            _ if env.contains_key("OCF_RESKEY_file") && self.answers.contains_key(&by_file) => self.answers[&by_file],
             "start" => {
                 self.running.insert(here);
                 let is_same = |service: &str| family(service) == family(&real);

@@ -74,6 +74,6 @@ fn nothing_waits_for_a_probe_that_a_rule_prevents() {
         }
         cluster.pass_with_losses(Duration::from_secs(5));
         assert!(!cluster.nodes.contains_key("gamma"), "{files:?}\n{}", cluster.last_events(30));
-        assert_eq!(cluster.nodes["beta"].cib().describe_unverified(&resource("web")), None, "{files:?}");
+        assert_eq!(cluster.nodes["beta"].cib().failed_marks(&resource("web")).next(), None, "{files:?}");
     }
 }

@@ -96,18 +96,7 @@ fn old_failures_on_unused_nodes_do_not_stop_a_roll_out() {
 }
 
 #[test]
-fn a_cleanup_adopts_an_unmanaged_service_with_the_new_parameters() {
-    let mut cluster = started(&service("web", 1));
-    apply(&mut cluster, &(service("web", 2) + MAINTENANCE));
-    change(&mut cluster, ControlRequest::Cleanup { resource: Some(resource("web")), node: None });
-    apply(&mut cluster, &service("web", 2));
-    assert_eq!(cluster.ordered("beta", "stop"), 0, "{}", cluster.last_events(40));
-    apply(&mut cluster, "");
-    assert_eq!(last_ip(&cluster, "stop web"), "2");
-}
-
-#[test]
-fn a_cleanup_of_all_resources_adopts_nothing() {
+fn a_cleanup_keeps_the_parameters_of_an_unmanaged_service() {
     let mut cluster = started(&service("web", 1));
     apply(&mut cluster, &(service("web", 2) + MAINTENANCE));
     change(&mut cluster, CLEANUP);

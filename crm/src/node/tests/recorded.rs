@@ -278,10 +278,7 @@ fn record() -> String {
         },
         CibChange::Dampen { node: node("alpha"), name: "ping".to_owned(), change: cib::Dampening::Release },
         CibChange::Outage(["web".parse().unwrap()].into()),
-        CibChange::Unmanaged(cib::UnmanagedChange::Probe(["web".parse().unwrap()].into())),
-        CibChange::Unmanaged(cib::UnmanagedChange::Redefine(["web".parse().unwrap()].into())),
-        CibChange::Unmanaged(cib::UnmanagedChange::Parameters(cib::ParameterDigests::new())),
-        CibChange::Unmanaged(cib::UnmanagedChange::Rules(cib::UnmanagedByRules::default())),
+        CibChange::Unmanaged(cib::UnmanagedByRules::default()),
         CibChange::Blackout(cib::Blackout {
             since_ms: 1,
             services: [("web".parse().unwrap(), Default::default())].into_iter().collect(),

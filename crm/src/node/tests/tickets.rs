@@ -328,12 +328,12 @@ fn a_freeze_of_the_promoted_role_names_its_node() {
 
 #[test]
 fn a_service_that_cannot_be_checked_may_use_its_ticket() {
-    let web = service("web") + "tolerated-failures = 2\n";
+    let web = service("web");
     let text = |options: &str| format!("{web}{options}\n[[ticket]]\nticket = 'here'\nresource = 'web'\n");
     let mut cluster = Cluster::idle(THREE, &text(""));
     cluster.change_file("beta", &text("managed = false"));
     for is_broken in [true, false] {
-        cluster.failing = is_broken.then(|| "stop web on gamma".to_owned()).into_iter().collect();
+        cluster.answers = is_broken.then(|| ("check web on gamma".to_owned(), 127)).into_iter().collect();
         cluster.ask("beta", ControlRequest::apply(super::cluster::file(THREE, &text("")), None));
         clean_up(&mut cluster);
         let risk = cluster.summary("beta").risks.into_iter().find(|it| it.kind == RiskKind::Ticket);

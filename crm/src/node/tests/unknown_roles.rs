@@ -106,20 +106,6 @@ fn a_failed_standby_delays_a_promotion_only_if_people_may_have_promoted_it() {
 }
 
 #[test]
-fn the_limit_of_primaries_is_not_lowered_while_a_role_is_unknown() {
-    let text = PROMOTABLE.replace("many", "many-promoted");
-    let mut cluster = Cluster::started(THREE, &format!("{text}promoted-max = 2"));
-    assert!(cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance))));
-    for (code, is_refused) in [(1, true), (0, false)] {
-        cluster.answers.insert("check many-promoted on alpha".to_owned(), code);
-        cluster.request("beta", ControlRequest::Cleanup { resource: None, node: None });
-        cluster.pass(Duration::from_secs(15));
-        let reply = format!("{:?}", cluster.ask("beta", apply(&file(THREE, &text))));
-        assert_eq!(reply.contains("its state on alpha is unknown"), is_refused, "{reply}");
-    }
-}
-
-#[test]
 fn the_loss_of_a_former_primary_in_maintenance_promotes_no_second_instance() {
     for failing in [&["check", "stop"][..], &["check", "start"]] {
         let mut cluster = with_primary(&blocking());

@@ -104,7 +104,7 @@ fn add_unit(intent: &mut Intent, nodes: &[String], rng: &mut Rng) -> Edit {
 /// unmanaged. Returns the name of its unit.
 pub(super) fn edit_any_parameter(intent: &mut Intent, rng: &mut Rng) -> Option<String> {
     let unit = rng.choice(&mut intent.units)?;
-    let service = rng.choice(&mut unit.services).filter(|it| it.agent.has_params() && !it.has_weak_check())?;
+    let service = rng.choice(&mut unit.services).filter(|it| it.agent.has_params())?;
     service.params.insert("colour".to_owned(), draw_value(rng));
     Some(unit.name.clone())
 }

@@ -55,10 +55,6 @@ pub(super) fn replay<'f, 'a>(
     let (failure, spared, unanswered, guessed) = (None, false, false, false);
     let mut replay = Replay { facts, resource, node, history, role, on_fail, failure, spared, unanswered, guessed };
     history.operations.iter().for_each(|operation| replay.replay_operation(operation));
-    if history.unverified {
-        replay.set_active();
-        (replay.on_fail, replay.guessed) = (OnFail::Restart, true);
-    }
     replay
 }
 
@@ -315,9 +311,6 @@ impl<'a> Replay<'_, 'a> {
 
     /// Returns the failure that causes the reaction, as a [`Reason`].
     pub(super) fn cause(&self) -> Option<Reason> {
-        if self.history.unverified {
-            return Some(Reason::Unverified);
-        }
         let failure = self.failure_reason(self.failure?);
         let spared = self.spared && self.on_fail == OnFail::Block;
         Some(if spared { Reason::FencingLimit(Box::new(failure)) } else { failure })

@@ -67,6 +67,13 @@ impl Config {
         services
     }
 
+    /// Returns the primitives that `next` adds, or to which it gives another agent or other parameters.
+    #[must_use]
+    pub fn new_in(&self, next: &Config) -> Vec<ResourceId> {
+        let (old, new) = (self.services(), next.services());
+        next.resources.keys().filter(|name| old.get(name.as_str()) != new.get(name.as_str())).cloned().collect()
+    }
+
     /// Returns `true` if a primitive has the same agent and parameters in `other`, including those that it inherits.
     #[must_use]
     pub fn has_same_service(&self, other: &Config, name: &str) -> bool {

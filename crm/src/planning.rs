@@ -21,7 +21,6 @@ mod notify;
 mod orders;
 mod pause;
 mod prerequisite;
-mod removed;
 mod restart;
 pub(crate) mod roll_out;
 mod secret_access;
@@ -45,7 +44,7 @@ pub(crate) use validation::needs_validation;
 
 use crate::schedule::{Details, Schedule, TargetPlace, Wait, Waits, configured_name};
 use cib::Cib;
-use config::{NodeId, NodeMode, ResourceId, Ticket};
+use config::{NodeId, NodeMode, OperationName, ResourceId, Ticket};
 use later::plan_after_stops;
 use membership::Quorum;
 use scheduler::check::with_promotion_offered;
@@ -152,7 +151,8 @@ fn complete_schedule(
     }
     if situation.looks_ahead && !situation.cib.durable.removed.is_empty() {
         let (after, rest) = plan_after_stops(situation, facts, &answer);
-        graph = append_graph(graph, rest, |it| removed::is_stop_of_removed(situation.cib, it));
+        graph =
+            append_graph(graph, rest, |it| it.name == OperationName::Stop && situation.cib.is_stopping(&it.resource));
         answer = after;
     }
     add_blocked_starts(&answer, &mut waits);

@@ -9,7 +9,7 @@ use crate::{
 };
 use api::control::{Refusal, Revocation};
 use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, ResourceList};
-use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId, TargetRole};
+use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId};
 use fencing::{FencingAttempt, FencingRequest, HistoryEntry, OffReport, OnAttempt, OnPurpose, UnfencingMode};
 use membership::Incarnation;
 use resource_agents::ActionReport;
@@ -453,7 +453,6 @@ impl Cib {
             ));
         };
         self.check_new_config(&config)?;
-        crate::check_takeovers(self, &config, author.wall_ms)?;
         let roll = self.votes().roll_for(&config)?;
         self.durable.author = Some(author.clone());
         self.durable.revision = self.durable.revision.next();
@@ -529,9 +528,6 @@ impl Cib {
 
     /// Refuses an override that cannot be applied.
     pub fn check_override(&self, edit: &OverrideEdit) -> Result<(), RefusedChange> {
-        if let OverrideEdit::TargetRole { resource, role: None | Some(TargetRole::Started) } = edit {
-            crate::file::takeover::check_enabling(self, resource)?;
-        }
         let (node, resource) = match edit {
             OverrideEdit::Node { node, .. } => (Some(node), None),
             // An override can be removed even if its resource is no longer configured.

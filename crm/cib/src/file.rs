@@ -9,4 +9,3 @@ pub(crate) mod removed;
 pub(crate) mod revision;
 pub(crate) mod service_name;
 pub(crate) mod settings;
-pub(crate) mod takeover;

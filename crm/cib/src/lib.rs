@@ -36,7 +36,6 @@ pub use file::proposed_file::ProposedFile;
 pub use file::removed::RemovedResources;
 pub use file::service_name::ServiceNames;
 pub use file::settings::promotion_offer;
-pub use file::takeover::check_takeovers;
 pub use history::last_probes::LastProbes;
 pub use history::maintenance::{Mark, UnmanagedByRules, Unverified};
 pub use history::manual_operation::{is_manual_order, manual_order_id};
@@ -151,6 +150,9 @@ pub struct Durable {
     /// Resources that left the cluster file and may still run, oldest file first.
     #[serde(default)]
     pub removed: Vec<RemovedResources>,
+    /// Primitives that the cluster file has added or redefined, and those of earlier files that had not started by then.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub new_resources: BTreeSet<ResourceId>,
     /// Names under which agents know renamed resources.
     #[serde(default, skip_serializing_if = "ServiceNames::is_empty")]
     pub service_names: ServiceNames,
@@ -199,6 +201,7 @@ impl Durable {
             failed_calls: Vec::new(),
             last_incident: 0,
             removed: Vec::new(),
+            new_resources: BTreeSet::new(),
             roll_outs: BTreeMap::new(),
             lost_tickets: BTreeSet::new(),
             service_names: ServiceNames::default(),

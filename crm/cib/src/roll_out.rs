@@ -9,7 +9,6 @@
 //!
 //! The cluster file stays as it was applied. Until its turn, an instance has the old definition for all operations.
 
-use crate::file::takeover::{FileChange, former_name};
 use crate::{ChangeNews, Cib, Definitions, Generation, ViewContext};
 use api::control::Refusal;
 use api::risk::{Risk, RiskKind};
@@ -249,19 +248,24 @@ fn clone_of(file: &Definitions, name: &ResourceId) -> Option<ResourceId> {
     ResourceId::new(&top.id).ok().filter(|_| matches!(top.kind, ResourceKind::Clone(_)))
 }
 
+/// Returns the name that a resource had before these renames.
+fn former_name<'n>(renames: &'n Renames, name: &'n ResourceId) -> &'n ResourceId {
+    renames.iter().find(|(_, new)| *new == name).map_or(name, |(former, _)| former)
+}
+
 /// Returns the roll-outs for a cluster file that is about to replace the active one.
 pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) -> RollOuts {
-    let wall_ms = cib.durable.author.as_ref().map_or(0, |it| it.wall_ms);
-    let change = LazyCell::new(|| FileChange::new(&cib.config, next, renames, wall_ms));
+    let files = LazyCell::new(|| (Definitions::new(Arc::clone(&cib.config)), Definitions::new(Arc::clone(next))));
     let clones = next.written.resources.iter().filter(|it| matches!(it.kind, ResourceKind::Clone(_)));
     let of_clone = |clone: ResourceId| {
-        let names = change.next.primitives(&clone);
+        let (now, next) = &*files;
+        let names = next.primitives(&clone);
         let present = names.iter().find_map(|name| roll_out_of(cib, former_name(renames, name))).map(|(_, it)| it);
-        let written = |name| definition_in(&change.now, former_name(renames, name));
-        let added = new_members(cib, &change, renames, &names);
+        let written = |name| definition_in(now, former_name(renames, name));
+        let added = new_members(cib, now, renames, &names);
         let is_gone = |name: &ResourceId| !names.iter().any(|it| former_name(renames, it) == name);
         let is_changed = !added.is_empty()
-            || names.iter().any(|it| written(it).is_some_and(|old| Some(old) != definition_in(&change.next, it)))
+            || names.iter().any(|it| written(it).is_some_and(|old| Some(old) != definition_in(next, it)))
             || present.is_some_and(|it| it.old.keys().any(is_gone));
         let present = present.filter(|it| !is_changed || it.stage != RollOutStage::Ended || it.rolled_back.is_some());
         let runs = || names.iter().any(|name| !cib.status.nodes.active_nodes(name).is_empty());
@@ -273,12 +277,9 @@ pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) ->
             }
             let old = old??;
             // Another agent is another service, whose results the old one cannot use.
-            let differs = definition_in(&change.next, name).is_some_and(|it| it != old && it.agent.is_same(&old.agent));
-            // No instance returns to a service that another resource takes over.
-            let is_free = || change.successor(name.as_str(), &change.service(&old.agent, old.params.iter())).is_none();
+            let differs = definition_in(next, name).is_some_and(|it| it != old && it.agent.is_same(&old.agent));
             // The definition of a single service may not allow several instances.
-            (differs && clone_of(&change.now, former_name(renames, name)).is_some() && is_free())
-                .then(|| (name.clone(), Some(old.clone())))
+            (differs && clone_of(now, former_name(renames, name)).is_some()).then(|| (name.clone(), Some(old.clone())))
         });
         roll_out.old = old.collect();
         let missed = roll_out.missed.iter().map(|(name, id)| (renames.get(name).unwrap_or(name), id));
@@ -299,15 +300,11 @@ pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) ->
 
 /// Returns the `members` that join a cloned group, and without which its instances can run until their turns. They
 /// cannot if the file removes another member, which may be replaced.
-fn new_members(cib: &Cib, change: &FileChange<'_>, renames: &Renames, members: &[ResourceId]) -> BTreeSet<ResourceId> {
+fn new_members(cib: &Cib, now: &Definitions, renames: &Renames, members: &[ResourceId]) -> BTreeSet<ResourceId> {
     let former: BTreeSet<&ResourceId> = members.iter().map(|it| former_name(renames, it)).collect();
-    let before = former.iter().find_map(|it| clone_of(&change.now, it)).map(|it| change.now.primitives(&it));
+    let before = former.iter().find_map(|it| clone_of(now, it)).map(|it| now.primitives(&it));
     let is_complete = before.is_some_and(|all| all.iter().all(|it| former.contains(it) || is_joining(cib, it)));
-    members
-        .iter()
-        .filter(|it| is_complete && clone_of(&change.now, former_name(renames, it)).is_none())
-        .cloned()
-        .collect()
+    members.iter().filter(|it| is_complete && clone_of(now, former_name(renames, it)).is_none()).cloned().collect()
 }
 
 /// Returns `true` for a member of a cloned group that its roll-out has not brought to all instances.

@@ -68,6 +68,9 @@ pub struct Status {
     /// Removed resources that have stopped, but are still in the durable part.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub stopped: BTreeSet<ResourceId>,
+    /// Members of [`Durable::new_resources`](crate::Durable::new_resources) whose start or reload was ordered.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub started: BTreeSet<ResourceId>,
     /// Last applied change of each node, so that a repeated change is applied only once.
     #[serde(default)]
     pub counters: BTreeMap<NodeId, ChangeCounter>,

@@ -2,7 +2,7 @@
 
 use super::prerequisite::{failed_prerequisites, waits_for_prerequisite, with_last_failures};
 use super::takeover::{Takeovers, operations};
-use super::{Situation, jobs, pause, removed, unprobed};
+use super::{Situation, jobs, pause, unprobed};
 use crate::schedule::{ActionKind, Wait, Waits, configured_name, performed};
 use cib::{Cib, History, NodeState};
 use config::{AgentRef, NodeId, OperationName, ResourceId, secrets_named};
@@ -11,7 +11,6 @@ use scheduler::cut::{add_consequences, healthy_on};
 use scheduler::facts::Facts;
 use scheduler::reason::{Reason, ResourceEvent};
 use scheduler::{pending, schedule as answer};
-use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the indices of the actions that must wait, and the reasons.
@@ -28,7 +27,7 @@ pub(super) fn find_held_actions<'k>(
     let restarts = unconfirmed_restarts(&probes, actions, kinds);
     let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
     let last_known = with_last_failures(facts, situation.cib);
-    let (failed, old_files) = (failed_prerequisites(&last_known), OnceCell::new());
+    let failed = failed_prerequisites(&last_known);
     let waits_for_operator = |kind| {
         waits_for_confirmation(situation, kind)
             .or_else(|| waits_for_role(situation, kind, kinds))
@@ -54,8 +53,7 @@ pub(super) fn find_held_actions<'k>(
             .or_else(|| waits_for_release(situation, &probes, kind))
             .or_else(|| waits_for_advice(situation, &unread, kind))
             .or_else(probe)
-            .or_else(|| removed::waits_for_stop(situation.cib, kind, kinds, &old_files).map(Wait::Stop))
-            .or_else(|| takeovers.waits_for_stop(kind).map(Wait::Stop))
+            .or_else(|| takeovers.waits_for_stop(kind))
             .or_else(|| waits_for_secret(situation.cib, performed(kind)?))
             .or_else(|| waits_for_operator(kind))
             .or_else(|| pause::waits_for_pause(situation, facts, actions, kinds, (at, performed(kind)?)))

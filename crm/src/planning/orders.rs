@@ -7,7 +7,7 @@
 use super::call::CallBuilder;
 use super::edge::add_order;
 use super::takeover::{Takeovers, operations};
-use super::{Situation, hold, removed, slow_instances};
+use super::{Situation, hold, slow_instances};
 use crate::schedule::{Action, ActionId, ActionKind, Graph, Waits, configured_name};
 use cib::{Cib, NodeState};
 use config::{NodeId, OperationName};
@@ -45,15 +45,15 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
     for (stop, sent) in find_return_migrations(&kinds) {
         add_order(actions, &[stop], sent);
     }
-    let takeovers = Takeovers::find(situation.cib, facts, &kinds);
-    removed::delay_first_probes(situation.cib, &kinds, &takeovers, actions);
+    let takeovers = Takeovers::find(situation.cib, facts, &kinds, actions);
     super::guest::add_orders(situation.cib, actions);
     takeovers.add_orders(&kinds, actions);
     slow_instances::remove_orders(facts, &passed, actions);
 
     let SafeSchedule { mut schedule, refused } = remove_violations(facts.situation, facts, schedule);
     let (kinds, causes) = if refused.is_empty() { (kinds, causes) } else { convert(&schedule) };
-    let takeovers = if refused.is_empty() { takeovers } else { Takeovers::find(situation.cib, facts, &kinds) };
+    let takeovers =
+        if refused.is_empty() { takeovers } else { Takeovers::find(situation.cib, facts, &kinds, &schedule.actions) };
     schedule.warnings.extend(takeovers.warnings(&kinds));
     let (held, waits) = hold::find_held_actions(situation, facts, &schedule.actions, &kinds, &takeovers, &passed);
     let mut places: Vec<Option<u32>> = Vec::with_capacity(kinds.len());

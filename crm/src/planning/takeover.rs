@@ -1,179 +1,182 @@
-//! Services that pass from one resource to another, for example if two resources swap their addresses.
+//! Old before new: a service may pass from one resource to another, for example if two of them swap their addresses.
 //!
-//! The scheduler sees two independent resources. But the same agent with the same parameters controls the same service:
-//! it would run twice, or the late stop of one resource would end what the other has started or found. Only the agent
-//! knows which parameters identify a service, so a resource also waits if it is new, if it gets a value of the other
-//! one, or if it is not probed on that node.
+//! The scheduler sees two independent resources. But the service would run twice, or the late stop of the old resource
+//! would end what the new one has started or found. Only the agent knows which parameters identify a service. So the
+//! checks and starts of each [new](Cib::is_new) resource wait for the stops of old services.
 
 use super::edge::add_order;
-use crate::schedule::{ActionKind, performed};
+use super::hold::waits_for_secret;
+use crate::schedule::{ActionKind, Wait, configured_name, performed};
 use cib::{Activity, Cib, Definition, History};
 use config::{NodeId, OperationName, ResourceId};
-use resource_agents::{LastSeen, Operation, Outcome};
+use resource_agents::Operation;
+use scheduler::cut::add_consequences;
 use scheduler::facts::{Facts, digest};
 use scheduler::schedule::ScheduledAction;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Service that may run, and that its resource no longer defines.
-struct OldService<'s> {
-    resource: &'s ResourceId,
-    node: &'s NodeId,
-    started: &'s Definition,
-    /// Parameters of the resource in the present file.
-    present: BTreeMap<String, String>,
-    stop: Stop,
-    last_seen: LastSeen,
+/// Service that may run with a definition that its resource no longer has.
+struct OldService {
+    resource: ResourceId,
+    node: NodeId,
+    started: Definition,
+    /// Index of its stop in the plan.
+    stop: Option<usize>,
+    /// State of that stop, as a reason for others to wait.
+    wait: Wait,
 }
 
-/// State of the stop of an [`OldService`].
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Stop {
-    /// Action with this index.
-    Planned(usize),
-    /// Order of an earlier transition, or a stop that follows the start which it has ordered.
-    Pending,
-    /// Stop that a probe or a fencing must precede.
-    Later,
-    /// No stop after a failure.
-    Failed,
-    /// No stop of a healthy service, for example in maintenance mode.
-    Blocked,
+impl OldService {
+    /// Returns `true` if this check or start of a new resource must follow the stop. The longer that may take, the
+    /// fewer resources wait.
+    fn delays(&self, new: &Operation) -> bool {
+        let is_similar = self.started.agent.is_same(&new.agent);
+        let is_equal = self.started.agent == new.agent && self.started.params == new.params;
+        self.resource.base_name() != new.resource.base_name()
+            && match self.wait {
+                Wait::Stop(..) => is_similar || new.is_probe(),
+                Wait::PostponedStop(..) => is_equal,
+                // A probe may adopt the service.
+                Wait::UnmanagedStop(..) => is_equal && new.name == OperationName::Start,
+                _ => is_similar,
+            }
+    }
 }
 
-/// Services that other resources may take over.
-pub(super) struct Takeovers<'s> {
-    cib: &'s Cib,
-    services: Vec<OldService<'s>>,
+/// Old services, as long as a plan probes or starts a new resource.
+pub(super) struct Takeovers<'c> {
+    cib: &'c Cib,
+    services: Vec<OldService>,
 }
 
-impl<'s> Takeovers<'s> {
-    /// Finds the old services that matter to these actions.
-    pub(super) fn find(cib: &'s Cib, facts: &Facts<'_>, kinds: &[Result<ActionKind, String>]) -> Takeovers<'s> {
+impl<'c> Takeovers<'c> {
+    pub(super) fn find(
+        cib: &'c Cib,
+        facts: &Facts<'_>,
+        kinds: &[Result<ActionKind, String>],
+        actions: &[ScheduledAction],
+    ) -> Takeovers<'c> {
+        if !operations(kinds).any(|(_, it)| cib.is_new(&it.resource)) {
+            return Takeovers { cib, services: Vec::new() };
+        }
         let stops = operations(kinds).filter(|(_, it)| it.name == OperationName::Stop);
         let stops: BTreeMap<_, _> = stops.map(|(at, it)| ((&it.node, &it.resource), at)).collect();
-        let starts = operations(kinds).filter(|(_, it)| it.name.brings_up());
-        let starts: BTreeSet<_> = starts.map(|(_, it)| &it.agent).collect();
-        let is_cloned = |id: &ResourceId| facts.resource_named(id.as_str()).and_then(|at| facts.clone_of(at)).is_some();
-        let former = cib.cluster().former_definitions(&cib.durable);
         let histories = cib.status.nodes.iter().flat_map(|(node, it)| it.resources.iter().map(move |it| (node, it)));
-        let services = histories.take_while(|_| !kinds.is_empty()).filter_map(|(node, (resource, history))| {
-            let started = history.running_definition()?;
-            // While a removed resource or a former clone stops, the facts have its definition from an earlier file.
-            let is_former = former.contains(resource.base_name());
-            let stop = match stops.get(&(node, resource)) {
-                Some(&at) => Stop::Planned(at),
-                None if cib.online_incarnation(node).is_none() && !cib.status.nodes[node].leaving => {
-                    cib.config.properties.fencing_enabled.then_some(Stop::Later)?
-                }
-                None if history.pending.values().any(|it| it.key.name == OperationName::Stop) => Stop::Pending,
-                None if history.is_starting() => Stop::Pending,
-                None if history.ran_when_last_known() => Stop::Later,
-                // Two roll-outs could wait for each other, so `apply` refuses a takeover from a clone.
-                None if !starts.contains(&started.agent) || is_cloned(resource) && !is_former => return None,
-                None if history.activity() == Activity::Doubtful => Stop::Failed,
-                None => Stop::Blocked,
-            };
-            let place = facts.resource_named(resource.as_str()).zip(facts.node_named(node.as_str()));
-            let present = match place {
-                _ if is_former => BTreeMap::new(),
-                Some((at, on)) => digest::parameters(facts, at, on, "start", 0),
-                None => started.params.clone(),
-            };
-            let is_defined = !is_former
-                && cib.config.resources.get(resource.base_name()) == Some(&started.agent)
-                && present == started.params;
-            (!is_defined).then_some(OldService { resource, node, started, present, stop, last_seen: history.last_seen })
+        let running = histories.filter_map(|(node, (id, history))| {
+            let started = history.running_definition().filter(|it| is_old(cib, facts, node, id, it))?.clone();
+            let (stop, name) = (stops.get(&(node, id)).copied(), configured_name(id.as_str())?);
+            let reason = if stop.is_some() { Wait::Stop } else { unplanned_stop(cib, node, id, history)? };
+            Some(OldService {
+                resource: id.clone(),
+                node: node.clone(),
+                started,
+                stop,
+                wait: reason(name, node.clone()),
+            })
         });
-        Takeovers { cib, services: services.collect() }
-    }
-
-    /// Returns the indices of the planned stops.
-    pub(super) fn planned_stops(&self) -> impl Iterator<Item = usize> {
-        self.services.iter().filter_map(OldService::planned_stop)
-    }
-
-    /// Returns the services of other resources that this operation may start or probe.
-    fn taken_over_by(&self, operation: &Operation) -> Vec<&OldService<'s>> {
-        let Operation { name, agent, params, resource, .. } = operation;
-        // No action follows such a probe, and new resources wait for it.
-        let is_abandoned =
-            || self.cib.is_stopping(resource) && self.cib.cluster().is_unmanaged(&operation.node, resource);
-        if self.services.is_empty() || !name.brings_up() && (!operation.is_probe() || is_abandoned()) {
-            return Vec::new();
-        }
-        let used_on = |node| self.cib.history(node, resource)?.started.as_ref();
-        let used: Vec<&Definition> = self.cib.status.nodes.keys().filter_map(used_on).collect();
-        let others = self.services.iter().filter(|it| it.resource.base_name() != resource.base_name());
-        let taken = others.filter(|OldService { node, started, present, stop, last_seen, .. }| {
-            let is_own = |it: &Definition| it.agent == *agent && it.params == *params;
-            let is_unprobed = used_on(node).is_none();
-            let mut gained = params.iter().filter(|&(name, value)| {
-                let lacks = |it: &&Definition| it.params.get(name) != Some(value);
-                !lacks(started) && (is_unprobed && *stop == Stop::Failed || used.iter().any(lacks))
-            });
-            if matches!(stop, Stop::Failed | Stop::Blocked) {
-                // This wait lasts, so a similar definition does not suffice. If a probe has missed the service, the
-                // agent tells the two apart.
-                let is_given_up = |(name, value)| present.get(name) != Some(value);
-                let passes =
-                    (*stop == Stop::Failed || is_unprobed) && started.agent == *agent && gained.any(is_given_up);
-                let is_probed =
-                    used_on(node).is_some_and(is_own) && !may_miss(self.cib.history(node, resource), *last_seen);
-                return name.brings_up() && (is_own(started) || passes) && !is_probed;
+        // After a restart of all members, only a probe shows whether a removed resource still runs.
+        let probes = operations(kinds).map(|(_, it)| it).filter(|it| it.is_probe() && cib.is_stopping(&it.resource));
+        let unknown = probes.map(|it| OldService {
+            resource: it.resource.clone(),
+            node: it.node.clone(),
+            started: Definition::of(it),
+            stop: None,
+            wait: waits_for_secret(cib, it).unwrap_or_else(|| Wait::Stop(it.resource.clone(), it.node.clone())),
+        });
+        let mut found = Takeovers { cib, services: running.chain(unknown).collect() };
+        // A service does not stop for a restart while its start must wait, so the planned stop is postponed too.
+        loop {
+            let mut held = operations(kinds).filter(|(_, it)| found.obstacle(it).is_some()).map(|(at, _)| at).collect();
+            add_consequences(facts, actions, &mut held);
+            let stuck = found.services.iter_mut().filter(|it| it.stop.is_some_and(|at| held.contains(&at)));
+            let stuck = Vec::from_iter(stuck);
+            if stuck.is_empty() {
+                return found;
             }
-            let is_changed = is_unprobed || gained.next().is_some() || used.iter().any(|it| it.agent != *agent);
-            let is_similar = is_own(started) || used.is_empty() || is_changed && started.agent.is_same(agent);
-            is_similar && (name.brings_up() || *stop != Stop::Later)
-        });
-        taken.collect()
+            for it in stuck {
+                let name = configured_name(it.resource.as_str()).expect("it had this name in its first reason");
+                (it.stop, it.wait) = (None, Wait::PostponedStop(name, it.node.clone()));
+            }
+        }
     }
 
-    /// Orders starts and probes after the planned stops of their services, unless these wait for them.
+    /// Returns the services that must stop before this operation.
+    fn awaited_by<'s>(&'s self, new: &'s Operation) -> impl Iterator<Item = &'s OldService> {
+        // The probe of an old service precedes its own stop.
+        let is_own = |it: &OldService| it.resource == new.resource && it.node == new.node;
+        let waits = self.cib.is_new(&new.resource)
+            && (new.name == OperationName::Start
+                || new.name == OperationName::Monitor && !self.services.iter().any(is_own));
+        self.services.iter().filter(move |it| waits && it.delays(new))
+    }
+
+    /// Returns a reason for which this operation may wait until an operator acts.
+    fn obstacle<'s>(&'s self, new: &'s Operation) -> Option<&'s Wait> {
+        self.awaited_by(new).map(|it| &it.wait).find(|it| !matches!(it, Wait::Stop(..)))
+    }
+
+    /// Orders probes and starts after the planned stops. These stops no longer wait for such probes.
     pub(super) fn add_orders(&self, kinds: &[Result<ActionKind, String>], actions: &mut [ScheduledAction]) {
-        for (at, operation) in operations(kinds) {
-            for stop in self.taken_over_by(operation).into_iter().filter_map(OldService::planned_stop) {
-                add_order(actions, &[stop], at);
+        let planned = |it: &OldService| it.stop;
+        let waits = operations(kinds).map(|(at, it)| (at, it, Vec::from_iter(self.awaited_by(it).filter_map(planned))));
+        let waits = Vec::from_iter(waits.filter(|(.., stops)| !stops.is_empty()));
+        let probes = BTreeSet::from_iter(waits.iter().filter(|it| it.1.is_probe()).map(|it| actions[it.0].id));
+        let (mut earlier, mut next) = (BTreeSet::new(), Vec::from_iter(self.services.iter().filter_map(planned)));
+        while let Some(at) = next.pop() {
+            actions[at].after.retain(|id| !probes.contains(id));
+            let before = actions[at].after.iter().filter_map(|id| usize::try_from(*id).ok());
+            next.extend(before.filter(|at| *at < kinds.len() && earlier.insert(*at)));
+        }
+        for (at, new, stops) in waits {
+            stops.iter().for_each(|stop| add_order(actions, &[*stop], at));
+            // The scheduler may have ordered the start after the probe only by way of a stop.
+            let is_start = |it: &Operation| it.name == OperationName::Start && it.resource == new.resource;
+            for (start, _) in operations(kinds).filter(|(_, it)| new.is_probe() && is_start(it)) {
+                add_order(actions, &[at], start);
             }
         }
     }
 
-    /// Returns a warning for each start that waits until an operator acts.
+    /// Returns a warning for each resource whose wait may last until an operator acts.
     pub(super) fn warnings(&self, kinds: &[Result<ActionKind, String>]) -> BTreeSet<String> {
-        let waits = operations(kinds).flat_map(|(_, it)| self.taken_over_by(it).into_iter().map(move |old| (it, old)));
-        let lasting = waits.filter(|(_, old)| matches!(old.stop, Stop::Failed | Stop::Blocked));
-        let warning = |(it, OldService { resource, node, .. }): (&Operation, &OldService<'_>)| {
-            format!(
-                "{} cannot start or fail over: it takes over the service of {resource}, which cannot stop on {node}",
-                it.resource
-            )
+        let warning = |(_, new): (usize, &Operation)| {
+            Some(format!("{} cannot start: {}", new.resource.base_name(), self.obstacle(new)?))
         };
-        lasting.map(warning).collect()
+        operations(kinds).filter_map(warning).collect()
     }
 
-    /// Returns a reason to wait if the service of this action may still run as another resource.
-    pub(super) fn waits_for_stop(&self, kind: &ActionKind) -> Option<String> {
-        let operation = performed(kind)?;
-        let OldService { resource, node, .. } =
-            self.taken_over_by(operation).into_iter().find(|it| it.planned_stop().is_none())?;
-        Some(format!("{} may take over the service of {resource}, which must first stop on {node}", operation.resource))
+    /// Returns a reason to wait if this action must follow a stop that is not in the plan.
+    pub(super) fn waits_for_stop(&self, kind: &ActionKind) -> Option<Wait> {
+        self.awaited_by(performed(kind)?).find(|it| it.stop.is_none()).map(|it| it.wait.clone())
     }
 }
 
-impl OldService<'_> {
-    fn planned_stop(&self) -> Option<usize> {
-        if let Stop::Planned(at) = self.stop { Some(at) } else { None }
-    }
+/// Returns `true` if the cluster file no longer gives this definition to an instance.
+fn is_old(cib: &Cib, facts: &Facts<'_>, node: &NodeId, id: &ResourceId, started: &Definition) -> bool {
+    let place = facts.resource_named(id.as_str()).zip(facts.node_named(node.as_str()));
+    cib.config.resources.get(id.base_name()) != Some(&started.agent)
+        || place.is_some_and(|(at, on)| digest::parameters(facts, at, on, "start", 0) != started.params)
+        // In these two cases, the facts have the definition of an earlier file.
+        || cib::roll_out_of(cib, id).is_some_and(|(_, it)| it.is_outdated(id, node))
+        || !cib.durable.removed.is_empty() && !cib.definitions.has_same_service(&cib.config, id.base_name())
 }
 
-/// Returns `true` if the results of a new resource on a node do not show whether it is the `old` service there: its
-/// agent cannot run, or its check can fail while the service runs.
-pub(super) fn may_miss(new: Option<&History>, old: LastSeen) -> bool {
-    let mut reports = new.into_iter().flat_map(|it| &it.records).map(|it| &it.report);
-    if old.needs_stop() {
-        reports.all(|it| it.outcome == Outcome::NotRunning || it.outcome.is_agent_error())
-    } else {
-        reports.any(|it| it.is_probe() && it.outcome.is_agent_error())
-    }
+/// Returns the state of a stop that is not in the plan; `None` on a lost node that is not fenced.
+fn unplanned_stop(
+    cib: &Cib,
+    node: &NodeId,
+    id: &ResourceId,
+    history: &History,
+) -> Option<fn(ResourceId, NodeId) -> Wait> {
+    let is_lost = cib.online_incarnation(node).is_none() && !cib.status.nodes[node].leaving;
+    Some(match history.activity() {
+        _ if is_lost && !cib.config.properties.fencing_enabled => return None,
+        _ if !is_lost && history.pending.values().any(|it| it.key.interval.is_none()) => Wait::Stop,
+        _ if cib.cluster().is_unmanaged(node, id) => Wait::UnmanagedStop,
+        _ if is_lost || history.ran_when_last_known() => Wait::Stop,
+        Activity::Doubtful => Wait::FailedStop,
+        _ => Wait::PostponedStop,
+    })
 }
 
 pub(super) fn operations(kinds: &[Result<ActionKind, String>]) -> impl Iterator<Item = (usize, &Operation)> {

@@ -80,9 +80,7 @@ fn unpromoted_clones(cib: &Cib, schedule: &Schedule) -> Vec<ResourceId> {
 pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> ControlResponse {
     let config = &file.config;
     let now = situation.cib;
-    if let Err(refused) =
-        now.check_new_config(config).and_then(|()| cib::check_takeovers(now, config, situation.wall_ms))
-    {
+    if let Err(refused) = now.check_new_config(config) {
         return refusal_response(refused);
     }
     let mut differences = config::diff(&now.config, config);

@@ -78,9 +78,21 @@ pub enum Wait {
     /// The action cannot be converted to an order, because of this error.
     #[error("{0}")]
     Invalid(String),
-    /// The service may still run as another resource.
-    #[error("{0}")]
-    Stop(String),
+    /// A new resource follows the stop of an old service, which is running or awaits a probe or a fencing.
+    #[error("{0} may be the same service, and must first stop on {1}")]
+    Stop(ResourceId, NodeId),
+    /// The old service has failed, and no stop follows.
+    #[error(
+        "{0} may be the same service, and must first stop on {1}, where it has failed; correct the cause and run: \
+         paceline resource cleanup {0}"
+    )]
+    FailedStop(ResourceId, NodeId),
+    /// The old service does not stop yet, for example before its turn in a roll-out.
+    #[error("{0} still runs with the same definition on {1}; to stop it now, run: paceline resource disable {0}")]
+    PostponedStop(ResourceId, NodeId),
+    /// The old service does not stop, because it is unmanaged.
+    #[error("{0} runs unmanaged with the same definition on {1}; manage it again, or stop it by hand")]
+    UnmanagedStop(ResourceId, NodeId),
     /// A probe or start would fail, and so would the stop after it.
     #[error("the secret {0} is missing; run: paceline secret set {0}")]
     Secret(SecretId),
@@ -124,8 +136,10 @@ impl Wait {
 
     /// Returns `true` if the resource waits for the stop of another one, or for an operator.
     pub(crate) fn is_obstacle(&self) -> bool {
-        use Wait::{Confirmation, Dependency, FailedInMaintenance, Prerequisite, Secret, Stop, UnknownRole};
-        matches!(self, Stop(_) | Secret(_) | Confirmation(..) | UnknownRole(..) | Prerequisite(..))
+        use Wait::{Confirmation, Dependency, FailedInMaintenance, Prerequisite, Secret, UnknownRole};
+        use Wait::{FailedStop, PostponedStop, Stop, UnmanagedStop};
+        matches!(self, Secret(_) | Confirmation(..) | UnknownRole(..) | Prerequisite(..))
+            || matches!(self, Stop(..) | FailedStop(..) | PostponedStop(..) | UnmanagedStop(..))
             || matches!(self, Dependency | FailedInMaintenance(_))
     }
 

@@ -292,22 +292,13 @@ pub(super) const RULES: &[Rule] = &[
     },
     Rule {
         name: "takeover: a start does not wait for the old service",
-        patches: &[(
-            "crm/src/planning/takeover.rs",
-            "if self.services.is_empty()",
-            "if OFF || self.services.is_empty()",
-        )],
+        patches: &[("crm/src/planning/takeover.rs", "|it| waits &&", "|it| !OFF && waits &&")],
         detector: Detector::Test("a_service_stops_before_another"),
     },
     Rule {
         name: "takeover: a clone loses a service that it still runs",
-        patches: &[("crm/cib/src/file/takeover.rs", "|_| clones.contains_key", "|_| !OFF && clones.contains_key")],
-        detector: Detector::Test("the_service_of_a_clone_is_taken"),
-    },
-    Rule {
-        name: "takeover: a clone returns to a service that it has lost",
-        patches: &[("crm/cib/src/roll_out.rs", "change.successor(", "OFF || change.successor(")],
-        detector: Detector::Test("a_definition_that_fails_is_rolled"),
+        patches: &[("crm/src/planning/takeover.rs", "(..) => is_equal,", "(..) => !OFF && is_equal,")],
+        detector: Detector::Test("the_definition_of_a_clone_passes"),
     },
     Rule {
         name: "working fencing: a device that was wrong confirms",

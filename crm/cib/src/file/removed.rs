@@ -1,11 +1,11 @@
 //! Resources that left the cluster file while they may have been running. The CIB keeps the file that defined them
 //! until they have stopped, so that they stop as that file says.
 
-use crate::{Activity, Cib, Cluster, Definitions, Durable, History, NodeState, ViewContext};
+use crate::{Activity, Cib, Cluster, Definitions, History, NodeState, ViewContext};
 use api::RefusedChange;
 use api::control::Refusal;
 use config::written::Resource;
-use config::{AgentRef, Config, NodeId, Renames, ResourceId, TargetRole};
+use config::{Config, Renames, ResourceId, TargetRole};
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,37 +24,6 @@ pub struct RemovedResources {
 }
 
 impl Cluster<'_> {
-    /// Returns the stopped resources that had another definition `before`, on nodes with an unmanaged service of their
-    /// agent. They may control that service now, and only a new probe can show it.
-    fn outdated_probes(self, before: &Config) -> Vec<(NodeId, ResourceId)> {
-        let unmanaged = self.unmanaged_services(History::may_run).into_iter();
-        let agents =
-            unmanaged.filter_map(|(node, id)| Some((&self.nodes.history(&node, &id)?.started.as_ref()?.agent, node)));
-        let agents: BTreeSet<_> = agents.collect();
-        let all = self.nodes.iter().filter(|_| !agents.is_empty());
-        let all = all.flat_map(|(node, it)| it.resources.iter().map(move |(id, it)| (node, id, it)));
-        let outdated = all.filter(|&(node, id, history)| {
-            self.config.resources.get(id.base_name()).is_some_and(|agent| agents.contains(&(agent, node.clone())))
-                && !history.may_run()
-                && history.records.iter().all(|it| it.report.interval.is_none())
-                && !before.has_same_service(self.config, id.base_name())
-        });
-        outdated.map(|(node, id, _)| (node.clone(), id.clone())).collect()
-    }
-
-    /// Returns the primitives that stop with the definition of an earlier file, and have another one or none now.
-    pub fn former_definitions(self, durable: &Durable) -> BTreeSet<ResourceId> {
-        let names = durable.removed.iter().flat_map(|old| &old.names);
-        // The members of a group stop together.
-        let tops = names.clone().filter_map(|name| self.config.written.chain(name.as_str())?.first().copied());
-        let members = tops.flat_map(Resource::with_contents).filter_map(|part| ResourceId::new(&part.id).ok());
-        names
-            .cloned()
-            .chain(members)
-            .filter(|name| !self.definitions.has_same_service(self.config, name.as_str()))
-            .collect()
-    }
-
     /// Returns `true` unless the resource is known to be stopped on every node.
     pub(crate) fn may_run(self, resource: &ResourceId) -> bool {
         let mut nodes = self.nodes.iter().filter(|(name, _)| !self.is_vote_only(name));
@@ -101,16 +70,14 @@ impl Cib {
         keep_disabled(&mut self.durable.overrides.target_roles, &self.config, &config);
         self.durable.roll_outs = crate::roll_out::roll_outs_for(self, &config, &renames);
         self.durable.text = text;
-        self.config = config;
+        let file = std::mem::replace(&mut self.config, config);
         let old = self.definitions.clone();
         let before = if renames.is_empty() { Arc::clone(&old) } else { Arc::new(old.with_names(&renames)) };
         self.update_definitions();
         self.status.nodes.keep_due_probes(&old, &self.definitions, &renames, &self.config);
         self.durable.unprobed = self.cluster().unprobed_services(&BTreeSet::new());
+        self.update_new_resources(&renames, &file);
         self.durable.redefined.extend(self.cluster().redefined_services(&before));
-        for (node, id) in self.cluster().outdated_probes(&before) {
-            self.status.nodes.delete_history(&node, &id, self.status.calls);
-        }
         (before, renames)
     }
 
@@ -150,29 +117,35 @@ impl Cib {
         }
         let mut names = goes(&self.config);
         names.retain(|name| !renames.contains_key(name) && kept.iter().all(|old| !old.names.contains(name)));
-        names.retain(|name| !self.waits_for_predecessor(name));
+        names.retain(|name| !self.has_only_waited(name));
         let is_detached = names.iter().all(|name| crate::is_joining(self, name));
         kept.push(RemovedResources { text: self.durable.text.clone(), names, is_detached });
         kept.retain(|old| !old.names.is_empty());
         kept
     }
 
-    /// Returns `true` for a new resource whose first probes still wait for the stop of a removed one with the same kind
-    /// of agent. It has never started, and its probe could only find the service of that one.
-    fn waits_for_predecessor(&self, name: &ResourceId) -> bool {
-        let is_similar = |agent: &AgentRef| self.config.resources.get(name).is_some_and(|it| it.is_same(agent));
-        let has_predecessor = |old: &RemovedResources| {
-            config::parse_stored(&old.text).config.is_some_and(|file| {
-                let mut agents = old.names.iter().filter_map(|it| file.resources.get(it));
-                !file.resources.contains_key(name) && agents.any(is_similar)
-            })
-        };
+    /// Returns `true` for a new resource whose first probes still wait for a removed one. They could only find the
+    /// service of that one.
+    fn has_only_waited(&self, name: &ResourceId) -> bool {
         let nodes = &self.status.nodes;
-        nodes.histories_of(name.as_str()).next().is_none()
-            && nodes
-                .keys()
-                .all(|it| self.online_incarnation(it).is_some() || nodes.is_off(it) || self.cluster().is_vote_only(it))
-            && self.durable.removed.iter().any(has_predecessor)
+        let is_known =
+            |it| self.online_incarnation(it).is_some() || nodes.is_off(it) || self.cluster().is_vote_only(it);
+        self.is_new(name) && !self.durable.removed.is_empty() && !nodes.knows(name) && nodes.keys().all(is_known)
+    }
+
+    /// Returns `true` from the file that adds or redefines a primitive until its next start or reload.
+    #[must_use]
+    pub fn is_new(&self, resource: &ResourceId) -> bool {
+        let name = resource.base_name();
+        self.durable.new_resources.contains(name) && !self.status.started.contains(name) && !self.is_stopping(resource)
+    }
+
+    /// Updates [`crate::Durable::new_resources`] for the file that has replaced the one `before`.
+    fn update_new_resources(&mut self, renames: &Renames, before: &Config) {
+        let started = std::mem::take(&mut self.status.started);
+        let waiting = self.durable.new_resources.iter().map(|name| renames.get(name).unwrap_or(name));
+        let waiting = waiting.filter(|name| !started.contains(*name) && self.config.resources.contains_key(*name));
+        self.durable.new_resources = waiting.cloned().chain(before.with_names(renames).new_in(&self.config)).collect();
     }
 
     /// Updates `definitions` after a change of the cluster file or of the removed resources.

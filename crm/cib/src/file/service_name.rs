@@ -116,6 +116,7 @@ impl Status {
         name_keys(&mut self.restarts, name);
         name_keys(&mut self.unverified, name);
         self.stopped = self.stopped.iter().map(name).collect();
+        self.started = self.started.iter().map(name).collect();
         self.incidents.name_resources(name);
     }
 }

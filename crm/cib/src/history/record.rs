@@ -205,6 +205,9 @@ impl Cib {
             self.status.joining.insert(target.clone());
             return Err(format!("a quorum must first store that {resource} may run on {target}"));
         }
+        if name.brings_up() || *name == OperationName::Reload {
+            self.status.started.extend(self.durable.new_resources.get(resource.base_name()).cloned());
+        }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.get_or_default(resource);
         history.last_seen.record_order(operation);

@@ -150,7 +150,6 @@ pub(crate) fn apply(
         Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
     };
     member.cib().check_new_config(&config)?;
-    cib::check_takeovers(member.cib(), &config, now.wall_ms)?;
     let author = member.author(now, client);
     if let Some(view) = member.view().filter(|_| opponent.is_some()).map(|view| view.ring.number) {
         member.moved = true;

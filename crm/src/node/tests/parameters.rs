@@ -3,6 +3,7 @@
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource};
 use api::control::ControlRequest;
+use api::event::EventKind;
 use api::{Attribute, AttributeTarget, OverrideEdit};
 use std::time::Duration;
 
@@ -38,6 +39,10 @@ fn change(cluster: &mut Cluster, request: ControlRequest) {
 
 fn apply(cluster: &mut Cluster, rest: &str) {
     change(cluster, ControlRequest::apply(file(THREE, rest), None));
+}
+
+fn has_risk(cluster: &mut Cluster, text: &str) -> bool {
+    cluster.summary("beta").risks.iter().any(|it| it.text.contains(text))
 }
 
 /// Returns the parameter `ip` of the last call.
@@ -163,44 +168,61 @@ fn a_service_stops_before_another_resource_takes_it_over() {
 #[test]
 fn a_service_that_cannot_stop_is_not_taken_over() {
     let mut cluster = started(&(service("one", 1) + &service("two", 2)));
-    apply(&mut cluster, &(service("one", 4) + &service("two", 2) + "managed = false\n"));
-    assert_eq!(cluster.ordered("beta", "probe one on beta"), 1, "only the agent knows whether it is the same service");
-    cluster.events.clear();
-    let unprobed = "[[location]]\nresource = \"one\"\nnode = \"beta\"\nscore = -1\ndiscovery = \"never\"\n";
     for (option, starts) in [("managed = false\n", 0), ("", 1)] {
-        apply(&mut cluster, &(service("one", 2) + &service("two", 3) + option + unprobed));
+        apply(&mut cluster, &(service("one", 2) + &service("two", 3) + option));
         assert_eq!(cluster.ordered("beta", "start one"), starts, "{}", cluster.last_events(40));
-        assert_eq!(cluster.summary("beta").risks.iter().any(|it| it.text.contains("one cannot start")), starts == 0);
+        assert_eq!(has_risk(&mut cluster, "one cannot start: two runs unmanaged"), starts == 0);
     }
 }
 
 #[test]
-fn the_service_of_a_clone_is_taken_over_only_after_its_roll_out() {
-    let next = file(THREE, &(service("one", 2) + "params.mask = 8\n" + &clone(3, "")));
-    for one in [service("one", 1), service("one", 2) + "target-role = \"stopped\"\n"] {
-        let mut cluster = started(&format!("{one}{}", clone(2, "")));
-        for is_refused in [true, false] {
-            let answer = format!("{:?}", cluster.ask("beta", ControlRequest::apply(next.clone(), None)));
-            assert_eq!(answer.contains("could run twice"), is_refused, "{answer}");
-            apply(&mut cluster, &format!("{one}{}", clone(3, "")));
-        }
+fn a_failed_stop_delays_only_new_resources_and_names_the_remedy() {
+    let old = service("old", 1) + "operations = [{ name = \"stop\", on-fail = \"block\" }]\n";
+    let mut cluster = started(&old);
+    apply(&mut cluster, &(old + &service("earlier", 2)));
+    cluster.failing.insert("stop old".to_owned());
+    apply(&mut cluster, &(service("earlier", 2) + &service("new", 3)));
+    cluster.running.retain(|(_, name)| name != "earlier");
+    cluster.pass(Duration::from_secs(30));
+    assert!(cluster.place("earlier").is_some() && cluster.place("new").is_none(), "{}", cluster.last_events(40));
+    assert!(has_risk(&mut cluster, "where it has failed; correct the cause and run: paceline resource cleanup old"));
+    cluster.failing.clear();
+    change(&mut cluster, ControlRequest::Cleanup { resource: Some(resource("old")), node: None });
+    assert!(cluster.place("new").is_some(), "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_resource_with_a_former_value_of_a_clone_does_not_wait_for_its_roll_out() {
+    let slow = |ip| clone(ip, "").replace("\"1s\"", "\"20s\"");
+    let mut cluster = started(&slow(2));
+    apply(&mut cluster, &(service("one", 2) + "params.mask = 8\n" + &slow(3)));
+    let starts = ["start one", "start many"].map(|call| cluster.ordered("beta", call));
+    assert_eq!(starts, [1, 1], "{}", cluster.last_events(40));
+}
+
+#[test]
+fn the_definition_of_a_clone_passes_to_another_resource_after_its_roll_out() {
+    for one in [String::new(), service("one", 1)] {
+        let mut cluster = started(&(one + &clone(2, "")));
+        apply(&mut cluster, &(service("one", 2) + &clone(3, "")));
+        cluster.pass(Duration::from_secs(60));
+        let orders = cluster.logged("beta", EventKind::Ordered);
+        let stops =
+            orders.iter().take_while(|it| !it.starts_with("start one")).filter(|it| it.starts_with("stop many"));
+        assert_eq!((stops.count(), last_ip(&cluster, "start one")), (3, "2"), "{}", cluster.last_events(60));
     }
 }
 
 #[test]
-fn a_resource_with_the_former_service_of_a_clone_is_enabled_only_after_the_roll_out() {
-    let one = service("one", 2) + "target-role = \"stopped\"\n";
-    let mut cluster = started(&format!("{one}{}", clone(2, "")));
-    cluster.hanging.insert("stop many".to_owned());
-    apply(&mut cluster, &format!("{one}{}", clone(3, "")));
-    for is_refused in [true, false] {
-        let edit =
-            OverrideEdit::TargetRole { resource: "one".parse().unwrap(), role: Some(config::TargetRole::Started) };
-        let answer = format!("{:?}", cluster.ask("beta", ControlRequest::Override { edit }));
-        assert_eq!(answer.contains("could run twice"), is_refused, "{answer}");
-        cluster.hanging.clear();
-        cluster.pass(Duration::from_secs(5));
+fn a_dependent_with_the_former_definition_of_its_clone_names_a_remedy_that_works() {
+    let text = |one, many| service("one", one) + "after = \"all\"\nwith = \"all\"\n" + &clone(many, "");
+    let mut cluster = started(&text(1, 2));
+    apply(&mut cluster, &text(2, 3));
+    assert!(has_risk(&mut cluster, "paceline resource disable many"), "{}", cluster.last_events(40));
+    for role in [config::TargetRole::Stopped, config::TargetRole::Started] {
+        change(&mut cluster, super::cluster::target_role("many", role));
     }
+    assert_eq!((cluster.running.len(), last_ip(&cluster, "start one")), (4, "2"), "{}", cluster.last_events(40));
 }
 
 #[test]
@@ -228,9 +250,7 @@ fn a_new_resource_takes_the_name_of_a_renamed_one_in_the_same_change() {
 fn a_definition_that_fails_is_rolled_back_until_it_changes() {
     let options = "max-unavailable = 1\non-roll-out-failure = \"roll-back\"\n";
     let mut cluster = started(&clone(1, options));
-    let is_rolled_back = |cluster: &mut Cluster| {
-        cluster.summary("gamma").risks.iter().any(|it| it.text.contains("many was rolled back"))
-    };
+    let is_rolled_back = |cluster: &mut Cluster| has_risk(cluster, "many was rolled back");
     apply(&mut cluster, &clone(2, options));
     cluster.events.clear();
     apply(&mut cluster, &clone(0, options));
@@ -251,13 +271,6 @@ fn a_definition_that_fails_is_rolled_back_until_it_changes() {
     apply(&mut cluster, &clone(3, options));
     assert_eq!((cluster.running.len(), last_ip(&cluster, "start many")), (3, "3"), "{}", cluster.last_events(90));
     assert!(!is_rolled_back(&mut cluster));
-
-    apply(&mut cluster, &clone(0, options));
-    let stopped = clone(0, options) + "target-role = \"stopped\"\n";
-    for (other, stays) in [(String::new(), true), (service("other", 3) + "params.mask = 8\n", false)] {
-        apply(&mut cluster, &(other + &stopped));
-        assert_eq!(is_rolled_back(&mut cluster), stays, "unless another resource has the old address");
-    }
 }
 
 #[test]

@@ -167,7 +167,8 @@ fn a_new_service_names_the_missing_secret_of_a_deleted_one() {
     cluster.disks.values_mut().for_each(|disk| disk.secrets = Default::default());
     cluster.boot_all();
     cluster.pass(std::time::Duration::from_secs(60));
-    cluster.change_file("alpha", &service("web"));
+    cluster.change_file("alpha", &(service("web") + "[resources.other]\nagent = \"ocf:test:Dummy\"\n"));
+    assert!(cluster.place("other").is_some(), "another kind of agent does not wait");
     let web = cluster.summary("alpha").resources.into_iter().find(|it| it.name.as_str() == "web").unwrap();
     assert!(web.note.as_ref().is_some_and(|it| it.contains("paceline secret set key")), "{web:?}");
     cluster.change("alpha", set("key", "hidden"));

@@ -55,17 +55,6 @@ impl Config {
         self.resources.keys().filter(goes).cloned().collect()
     }
 
-    /// Returns this configuration with only these members of cloned groups, in groups that no other file has.
-    #[must_use]
-    pub fn detached(mut self, names: &BTreeSet<ResourceId>) -> Config {
-        self.resources.retain(|name, _| names.contains(name));
-        let names = names.iter().map(ResourceId::as_str).collect();
-        self.written.resources = self.written.resources.iter().filter_map(|top| top.reduced_to(&names)).collect();
-        self.written.resources.iter_mut().flat_map(Resource::parts_mut).for_each(|it| it.id.push_str(".detached"));
-        self.written.constraints = Constraints::default();
-        self
-    }
-
     /// Returns this configuration with the primitives `names` of an earlier one, disabled.
     #[must_use]
     pub fn with_removed(&self, before: &Config, names: &BTreeSet<ResourceId>) -> Config {

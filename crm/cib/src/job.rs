@@ -167,8 +167,7 @@ impl<'c> Jobs<'c> {
     /// `is_up` decides which states count as running.
     fn serves(self, resource: &ResourceId, node: &NodeId, is_up: impl Fn(Activity) -> bool) -> bool {
         let Some(status) = self.cluster.nodes.get(node) else { return false };
-        let is_needed = |it: &&ResourceId| *it == resource || !self.roll_outs.values().any(|of| of.adds(it.as_str()));
-        self.cluster.definitions.primitives(resource).iter().filter(is_needed).all(|primitive| {
+        self.cluster.definitions.primitives(resource).iter().all(|primitive| {
             let is_promotable = self.cluster.definitions.promotable_clone(primitive).is_some();
             status.resources.iter().any(|(id, history)| {
                 id.base_name() == primitive.as_str()

@@ -54,9 +54,7 @@ pub use replication::generation::Generation;
 pub use replication::last_known::{Evidence, LastKnown};
 pub use replication::lineage::{ChangeId, ChangeLog, Lineage};
 pub use resource_map::ResourceMap;
-pub use roll_out::{
-    RollOut, RollOutObstacle, RollOutStage, RollOuts, is_joining, is_withheld, resume_roll_outs, roll_out_of,
-};
+pub use roll_out::{RollOut, RollOutObstacle, RollOutStage, RollOuts, resume_roll_outs, roll_out_of};
 pub use secret::{check_replacement, check_secret, secret_reports};
 pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,

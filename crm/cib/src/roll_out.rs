@@ -8,6 +8,7 @@
 //! ```
 //!
 //! The cluster file stays as it was applied. Until its turn, an instance has the old definition for all operations.
+//! A roll-out changes definitions, never the members of a group.
 
 use crate::{ChangeNews, Cib, Definitions, Generation, ViewContext};
 use api::control::Refusal;
@@ -29,14 +30,10 @@ pub type RollOuts = BTreeMap<ResourceId, RollOut>;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RollOut {
-    /// Last definitions with which all instances ran, of the primitives that have another one now. `None` for a
-    /// new member of a cloned group.
-    pub old: BTreeMap<ResourceId, Option<ServiceDefinition>>,
+    /// Last definitions with which all instances ran, of the primitives that have another one now.
+    pub old: BTreeMap<ResourceId, ServiceDefinition>,
     /// Instances that have had their turn, or restart now.
     pub updated: BTreeSet<InstanceId>,
-    /// New members of a cloned group, with the instances that had their turn before, and need another one.
-    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
-    pub missed: BTreeSet<(ResourceId, InstanceId)>,
     /// Instances whose turn it is.
     pub turn: BTreeSet<InstanceId>,
     /// Number of instances that ran before the turn.
@@ -143,33 +140,23 @@ impl RollOut {
             && matches!(self.obstacle, None | Some(RollOutObstacle::Job(_) | RollOutObstacle::Promotion(_)))
     }
 
-    /// Returns `true` if an instance has the old definition of a primitive.
+    /// Returns `true` if an instance has the old definition.
     #[must_use]
-    pub fn keeps_old(&self, primitive: &str, id: &InstanceId) -> bool {
-        self.rolled_back.is_some()
-            || self.stage != RollOutStage::Ended && !self.updated.contains(id)
-            || self.missed.iter().any(|(name, it)| name.as_str() == primitive && it == id)
+    pub fn keeps_old(&self, id: &InstanceId) -> bool {
+        self.rolled_back.is_some() || self.stage != RollOutStage::Ended && !self.updated.contains(id)
     }
 
     /// Returns `true` if the instance with this name on a node has another definition than that of the cluster file.
     #[must_use]
     pub fn is_outdated(&self, id: &ResourceId, node: &NodeId) -> bool {
-        self.old.contains_key(id.base_name())
-            && self.keeps_old(id.base_name(), &InstanceId::new(id.as_str(), node.as_str()))
+        self.old.contains_key(id.base_name()) && self.keeps_old(&InstanceId::new(id.as_str(), node.as_str()))
     }
 
     /// Returns the state in which the instances of the turn have the new definition.
     #[must_use]
     pub fn with_turn_updated(mut self) -> RollOut {
         self.updated.extend(self.turn.iter().cloned());
-        self.missed.retain(|(_, id)| !self.turn.contains(id));
         self
-    }
-
-    /// Returns `true` if this roll-out adds a primitive to a cloned group.
-    #[must_use]
-    pub fn adds(&self, primitive: &str) -> bool {
-        self.old.get(primitive) == Some(&None)
     }
 
     /// Returns `true` if the roll-out is paused or rolled back.
@@ -182,11 +169,9 @@ impl RollOut {
     #[must_use]
     pub fn progress(&self, primitive: &ResourceId) -> RollOutProgress {
         let has_old = self.rolled_back.is_some() || self.stage != RollOutStage::Ended;
-        let old = self.old.get(primitive).filter(|_| has_old);
         RollOutProgress {
-            old: old.cloned().flatten(),
-            is_new: old == Some(&None),
-            updated: self.updated.iter().filter(|id| !self.keeps_old(primitive.as_str(), id)).cloned().collect(),
+            old: self.old.get(primitive).filter(|_| has_old).cloned(),
+            updated: self.updated.iter().filter(|id| !self.keeps_old(id)).cloned().collect(),
             restarting: self.turn.iter().filter(|_| self.stage == RollOutStage::Restarting).cloned().collect(),
         }
     }
@@ -228,7 +213,7 @@ impl RollOut {
         let state = match (&self.paused, &self.rolled_back) {
             (None, Some(failure)) => format!(
                 "{} was rolled back to its previous definition, because the new one failed: {failure}",
-                if self.old.values().all(Option::is_some) { join_names(self.old.keys()) } else { clone.to_string() }
+                join_names(self.old.keys())
             ),
             (paused, _) => paused.as_ref().map(|_| self.describe(clone))?,
         };
@@ -262,30 +247,20 @@ pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) ->
         let names = next.primitives(&clone);
         let present = names.iter().find_map(|name| roll_out_of(cib, former_name(renames, name))).map(|(_, it)| it);
         let written = |name| definition_in(now, former_name(renames, name));
-        let added = new_members(cib, now, renames, &names);
         let is_gone = |name: &ResourceId| !names.iter().any(|it| former_name(renames, it) == name);
-        let is_changed = !added.is_empty()
-            || names.iter().any(|it| written(it).is_some_and(|old| Some(old) != definition_in(next, it)))
+        let is_changed = names.iter().any(|it| written(it).is_some_and(|old| Some(old) != definition_in(next, it)))
             || present.is_some_and(|it| it.old.keys().any(is_gone));
         let present = present.filter(|it| !is_changed || it.stage != RollOutStage::Ended || it.rolled_back.is_some());
         let runs = || names.iter().any(|name| !cib.status.nodes.active_nodes(name).is_empty());
         let mut roll_out = present.cloned().or_else(|| (is_changed && runs()).then(RollOut::default))?;
         let old = names.iter().filter_map(|name| {
-            let old = roll_out.old.get(former_name(renames, name)).cloned().or_else(|| written(name).map(Some));
-            if added.contains(name) || old == Some(None) {
-                return (names.len() > 1).then(|| (name.clone(), None));
-            }
-            let old = old??;
+            let old = roll_out.old.get(former_name(renames, name)).cloned().or_else(|| written(name))?;
             // Another agent is another service, whose results the old one cannot use.
             let differs = definition_in(next, name).is_some_and(|it| it != old && it.agent.is_same(&old.agent));
             // The definition of a single service may not allow several instances.
-            (differs && clone_of(now, former_name(renames, name)).is_some()).then(|| (name.clone(), Some(old.clone())))
+            (differs && clone_of(now, former_name(renames, name)).is_some()).then(|| (name.clone(), old))
         });
         roll_out.old = old.collect();
-        let missed = roll_out.missed.iter().map(|(name, id)| (renames.get(name).unwrap_or(name), id));
-        let missed = missed.chain(added.iter().flat_map(|name| roll_out.updated.iter().map(move |id| (name, id))));
-        let missed = missed.filter(|(name, _)| roll_out.adds(name.as_str()));
-        roll_out.missed = missed.map(|(name, id)| (name.clone(), id.clone())).collect();
         let rename = |(name, node): (ResourceId, NodeId)| (renames.get(&name).cloned().unwrap_or(name), node);
         roll_out.bans = roll_out.bans.into_iter().map(rename).collect();
         let resumes = is_changed || roll_out.rolled_back.is_some() && roll_out.old.is_empty();
@@ -296,28 +271,6 @@ pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) ->
         Some((clone, if resumes { roll_out.resumed() } else { roll_out }))
     };
     clones.filter_map(|clone| of_clone(ResourceId::new(&clone.id).ok()?)).collect()
-}
-
-/// Returns the `members` that join a cloned group, and without which its instances can run until their turns. They
-/// cannot if the file removes another member, which may be replaced.
-fn new_members(cib: &Cib, now: &Definitions, renames: &Renames, members: &[ResourceId]) -> BTreeSet<ResourceId> {
-    let former: BTreeSet<&ResourceId> = members.iter().map(|it| former_name(renames, it)).collect();
-    let before = former.iter().find_map(|it| clone_of(now, it)).map(|it| now.primitives(&it));
-    let is_complete = before.is_some_and(|all| all.iter().all(|it| former.contains(it) || is_joining(cib, it)));
-    members.iter().filter(|it| is_complete && clone_of(now, former_name(renames, it)).is_none()).cloned().collect()
-}
-
-/// Returns `true` for a member of a cloned group that its roll-out has not brought to all instances.
-#[must_use]
-pub fn is_joining(cib: &Cib, primitive: &ResourceId) -> bool {
-    cib.durable.roll_outs.values().any(|it| it.adds(primitive.as_str()) && it.progress(primitive).is_new)
-}
-
-/// Returns `true` for a new member of a cloned group whose instance on a node keeps the old definition.
-#[must_use]
-pub fn is_withheld(cib: &Cib, id: &ResourceId, node: &NodeId) -> bool {
-    let mut all = cib.durable.roll_outs.values();
-    all.any(|it| it.adds(id.base_name()) && it.keeps_old(id.base_name(), &InstanceId::new(id.as_str(), node.as_str())))
 }
 
 /// Returns the roll-out that a clone or one of its parts has, with the name of the clone.

@@ -35,7 +35,7 @@ fn secret_uses(cib: &Cib) -> BTreeSet<(SecretId, SecretUser)> {
     let mut uses = cib.config.secret_uses();
     uses.extend(cib.definitions.secret_uses());
     for (id, old) in cib.durable.roll_outs.values().flat_map(|it| &it.old) {
-        let names = old.iter().flat_map(|old| secrets_in_sets(old.params.iter().flatten()).chain(old.agent.secrets()));
+        let names = secrets_in_sets(old.params.iter().flatten()).chain(old.agent.secrets());
         uses.extend(names.map(|name| (name, SecretUser::Resource(id.clone()))));
     }
     for (id, history) in cib.status.nodes.values().flat_map(|node| &node.resources).filter(|(_, it)| it.may_run()) {

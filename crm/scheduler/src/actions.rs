@@ -141,18 +141,12 @@ impl Plan<'_, '_> {
     ) -> ActionIx {
         let key = ActionKey { interval_ms, ..ActionKey::on_node(resource, task, node) };
         let hands_off = !self.is_managed(resource) && changes_state(task);
-        // Such an action only passes on the order of its group.
-        let is_withheld = matches!(task, Task::Start | Task::Promote) && self.facts.is_withheld(resource, node);
-        let needed = needed && !hands_off && !is_withheld;
+        let needed = needed && !hands_off;
         if let Some(found) = self.graph.find(key) {
             self.graph[found].needed |= needed;
             return found;
         }
-        let carrier = match task {
-            Task::ClearFailures => Carrier::Cluster,
-            _ if is_withheld => Carrier::Nobody,
-            _ => Carrier::Agent,
-        };
+        let carrier = if task == Task::ClearFailures { Carrier::Cluster } else { Carrier::Agent };
         let action = self.graph.ensure(key, carrier, needed);
         if matches!(task, Task::Start | Task::Promote) {
             self.graph[action].requires = self.facts[resource].meta.requires;

@@ -182,11 +182,6 @@ impl Facts<'_> {
         self.roll_out(resource, node).filter(|(it, id)| !it.updated.contains(id))?.0.old.as_ref()
     }
 
-    /// Returns `true` for a new member of a cloned group that a roll-out has not brought to `node`.
-    pub(crate) fn is_withheld(&self, resource: ResourceIx, node: NodeIx) -> bool {
-        !self.situation.roll_outs.is_empty() && self.situation.is_withheld(&self[resource].base, &self[node].name)
-    }
-
     /// Returns `true` if a node can be fenced. If it is offline, this requires quorum.
     pub(crate) fn can_fence(&self, node: NodeIx) -> bool {
         self.options.fencing_possible && (self.options.quorate || self[node].online)

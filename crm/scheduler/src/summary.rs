@@ -69,7 +69,7 @@ impl<'s, 'a> PrimitiveChange<'s, 'a> {
         at: ResourceIx,
     ) -> PrimitiveChange<'s, 'a> {
         let resource = &facts[at];
-        let to = assignment.node(at).filter(|&node| !facts.is_withheld(at, node) || !resource.on.is_empty());
+        let to = assignment.node(at);
         // A migration in progress is reported from its source node.
         let from = resource.partial_migration.map(|(from, _)| from).or_else(|| resource.on.first().copied());
         let on = |node: Option<NodeIx>, task| {

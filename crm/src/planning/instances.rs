@@ -3,9 +3,8 @@
 use super::Situation;
 use super::dependency::{dependencies, reachable};
 use crate::schedule::configured_name;
-use cib::{Cib, OperationRecord, RollOutStage};
+use cib::{Cib, OperationRecord};
 use config::{NodeId, OperationName, ResourceId, Role, RollOutFailure};
-use resource_agents::Outcome;
 use scheduler::facts::Facts;
 use scheduler::facts::digest::ParameterChange;
 use scheduler::facts::timeout::timeout_ms;
@@ -83,7 +82,6 @@ pub(crate) fn read_clones(situation: &Situation<'_>) -> BTreeMap<ResourceId, Clo
             ..CloneState::default()
         };
         read_instances(&mut state, situation.cib, facts, clone);
-        require_new_members(&mut state, situation.cib, facts, clone);
         Some((configured_name(&facts[clone].id)?, state))
     };
     facts.tops.iter().filter(|&&top| facts[top].is_clone()).filter_map(read).collect()
@@ -124,17 +122,8 @@ fn read_instances(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clone: R
             let next_start_ms =
                 history.setbacks.last_wall_ms.saturating_add(config::to_millis(history.setbacks.restart_delay()));
             let resource = ResourceId::try_from((*name).to_owned()).ok();
-            let is_wanted = resource.as_ref().is_some_and(|it| !cib::is_withheld(cib, it, node));
             let is_banned = || resource.as_ref().is_some_and(|it| cib.cluster().is_banned(it, node));
-            // Elsewhere, a missing agent only rules out its node.
-            let missing =
-                history.records.iter().filter(|it| it.report.is_probe() && it.report.outcome == Outcome::NotInstalled);
-            let is_new = |it: &&OperationRecord| {
-                is_wanted && configured_name(it.report.resource.as_str()).is_some_and(|it| cib::is_joining(cib, &it))
-            };
-            state.failures.extend(missing.filter(is_new).map(|it| (id.clone(), node.clone(), it.clone())));
-            let has_failed =
-                is_wanted && (history.failure_count() > 0 || next_start_ms.cast_signed() > facts.situation.now_ms);
+            let has_failed = history.failure_count() > 0 || next_start_ms.cast_signed() > facts.situation.now_ms;
             let mut healthy = parts.iter().filter(|&&it| !facts[it].failed && !facts[it].on.is_empty());
             if let Some(&part) = healthy.clone().find(|&&it| facts[it].on.contains(&at)) {
                 let new = Instance {
@@ -167,24 +156,6 @@ fn read_instances(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clone: R
     state.running.retain(|id, _| !state.down.contains(id));
     let missing = state.clone_max.saturating_sub(state.running.len());
     state.down = std::mem::take(&mut state.down).into_iter().take(missing).collect();
-}
-
-/// Marks the instances that lack a new member of their group as outdated.
-fn require_new_members(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clone: ResourceIx) {
-    let roll_out = cib.durable.roll_outs.get(facts[clone].id.as_str());
-    let Some(roll_out) = roll_out.filter(|it| it.rolled_back.is_none() && it.stage != RollOutStage::Ended) else {
-        return;
-    };
-    for &group in &facts[clone].children {
-        let members = facts[group].children.iter().map(|&it| &facts[it]);
-        let mut wanted = members.clone().take_while(|it| it.meta.target_role != Some(Role::Stopped));
-        if wanted.any(|it| it.on.is_empty() && configured_name(&it.id).is_some_and(|name| roll_out.adds(name.as_str())))
-        {
-            for id in members.filter_map(|it| Some(InstanceId::new(&it.base, &facts[*it.on.first()?].name))) {
-                state.running.entry(id).and_modify(|it| it.change = ParameterChange::Restart);
-            }
-        }
-    }
 }
 
 /// Returns the time for which a new instance of a clone is observed.

@@ -20,13 +20,8 @@ pub(super) fn restart_reason(
     if situation.cib.status.is_restart_due(id, history) {
         return Some(Restart::Asked);
     }
-    if cib::is_withheld(situation.cib, id, node) {
-        return active.then_some(Restart::Changed);
-    }
-    let keeps_old =
-        |(_, it): &(_, &cib::RollOut)| it.keeps_old(id.base_name(), &InstanceId::new(id.as_str(), node.as_str()));
-    let old =
-        cib::roll_out_of(situation.cib, id).filter(keeps_old).and_then(|(_, it)| it.old.get(id.base_name())?.as_ref());
+    let keeps_old = |(_, it): &(_, &cib::RollOut)| it.keeps_old(&InstanceId::new(id.as_str(), node.as_str()));
+    let old = cib::roll_out_of(situation.cib, id).filter(keeps_old).and_then(|(_, it)| it.old.get(id.base_name()));
     let today = old.map(|old| &old.agent).or(situation.cib.definitions.resources.get(id.base_name()))?;
     let started = history.started.as_ref()?;
     let changed = started.agent.is_inline() && today.is_inline() && started.agent != *today;

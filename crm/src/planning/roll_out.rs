@@ -281,13 +281,7 @@ impl Step<'_> {
             return Some(state);
         }
         let nodes = next.iter().filter(|(_, it)| it.change == ParameterChange::Restart).map(|(_, it)| &it.node);
-        // A dependent that moves would start before a new member of the group runs anywhere.
-        let is_incomplete =
-            now.old.keys().any(|it| now.adds(it.as_str()) && cib.status.nodes.active_nodes(it).is_empty())
-                && now.updated.is_empty()
-                && now.rolled_back.is_none();
-        let moving = dependents.iter().filter(|name| !is_incomplete || *name == self.name);
-        let bans = nodes.flat_map(|node| moving.clone().map(|name| (name.clone(), node.clone()))).collect();
+        let bans = nodes.flat_map(|node| dependents.iter().map(|name| (name.clone(), node.clone()))).collect();
         let turn = next.into_iter().map(|(id, _)| id.clone()).collect();
         // An instance that another one has replaced is a spare again.
         let updated = now

@@ -33,7 +33,7 @@ pub(crate) fn secret_access(cib: &Cib, wall_ms: u64) -> Arc<SecretAccess> {
     let new = SecretAccess {
         settings: settings_at(cib, wall_ms),
         attributes: attributes.collect(),
-        old: old.filter_map(|(name, it)| Some((name.to_string(), it.clone()?))).collect(),
+        old: old.map(|(name, it)| (name.to_string(), it.clone())).collect(),
         allowed: BTreeMap::new(),
     };
     cib.definitions.memo.update::<SecretAccess>(|last| {

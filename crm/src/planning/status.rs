@@ -40,7 +40,6 @@ fn is_plain(cib: &Cib, id: &ResourceId, history: &History) -> bool {
         && !cib.status.is_restart_due(id, history)
         && !cib.status.fenced_for.0.contains_key(id.base_name())
         && cib::roll_out_of(cib, id).is_none()
-        && !cib.durable.roll_outs.values().any(|it| it.adds(id.base_name()))
 }
 
 /// Converts the plain histories that have changed.
@@ -204,21 +203,6 @@ fn resource_history(
     if history.last_failure.is_some() && cib::roll_out_of(situation.cib, id).is_some() {
         let fatal = operations.iter_mut().filter(|it| it.exit_code == Outcome::NotConfigured.code());
         fatal.for_each(|it| it.exit_code = Outcome::InvalidParameter.code());
-    }
-    // An instance does not need a member that it must not run. Its agent may be missing.
-    if cib::is_withheld(situation.cib, id, node) && history.activity() == cib::Activity::Inactive {
-        operations.retain(|it| !it.is_last_failure);
-        let (exit_code, status) = (Outcome::NotRunning.code(), OperationStatus::Done);
-        let (name, expected_exit_code) = (OperationName::Monitor, exit_code);
-        let last = operations.drain(..).max_by_key(|it| it.call);
-        operations.extend(last.map(|it| OperationHistory {
-            name,
-            interval_ms: 0,
-            exit_code,
-            expected_exit_code,
-            status,
-            ..it
-        }));
     }
     operations.extend(history.pending.values().map(pending_operation));
     sort_operations(&mut operations);

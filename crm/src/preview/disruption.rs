@@ -255,7 +255,7 @@ fn unproven_instances(cib: &Cib, name: &ResourceId, stops: &[&NodeId]) -> usize 
         it.activity() == Activity::Active || it.setbacks.count > 0 && it.failures.iter().all(|it| !it.fatal)
     });
     let (old, new): (Vec<_>, Vec<_>) =
-        own.partition(|(node, id, _)| roll_out.keeps_old(id.base_name(), &InstanceId::new(id.as_str(), node.as_str())));
+        own.partition(|(node, id, _)| roll_out.keeps_old(&InstanceId::new(id.as_str(), node.as_str())));
     if old.iter().any(|(node, ..)| stops.contains(node)) {
         new.iter().filter(|(node, ..)| !stops.contains(node)).count()
     } else {

@@ -243,7 +243,6 @@ pub(super) fn summarize_resource(
                 })
                 .or(unstoppable)
                 .or(frozen_note)
-                .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
                 .or_else(|| Some(format!("must wait: {}", obstacle?)))
                 .or_else(|| status_remark(cib, now, name, &places))
@@ -307,12 +306,6 @@ fn state_since(cib: &Cib, state: ResourceCondition, known: &[InstanceHistory<'_>
         }
         ResourceCondition::Starting | ResourceCondition::Stopping | ResourceCondition::Unknown => None,
     }
-}
-
-/// Explains why a new member of a cloned group does not run in all instances.
-fn withheld_note(cib: &Cib, name: &ResourceId) -> Option<String> {
-    let (clone, it) = cib::roll_out_of(cib, name).filter(|_| cib::is_joining(cib, name))?;
-    Some(format!("is new, and {}", it.describe(clone)))
 }
 
 /// Explains that a resource was left running on a node that left cleanly, and what to do if that node is off.

@@ -61,10 +61,12 @@ impl PlannedWork {
                 return Command::new([], ControlRequest::RunJob { job: JobId::new("backup").expect("a valid name") });
             }
             2..=5 => {
-                if service % 2 == APP && file.add_sidecar(rng) && !file.releases[APP].is_bad() && rng.bool() {
+                // A new member may restart all instances at once, so no roll-out could contain a bad release.
+                let is_added = service % 2 == APP && !file.releases[APP].is_bad() && file.add_sidecar(rng);
+                if is_added && rng.bool() {
                     return Command::apply(file);
                 }
-                let is_bad = is_at_rest && !self.announced.has_fault(service) && rng.bool();
+                let is_bad = is_at_rest && !is_added && !self.announced.has_fault(service) && rng.bool();
                 file.releases[service % 2] = file.releases[service % 2].next(is_bad, rng);
                 return Command::apply(file);
             }

@@ -18,9 +18,6 @@ pub struct RemovedResources {
     pub text: String,
     /// Names of the primitives.
     pub names: BTreeSet<ResourceId>,
-    /// `true` if nothing has to stop for them, because they had not reached all instances of their cloned group.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_detached: bool,
 }
 
 impl Cluster<'_> {
@@ -118,8 +115,7 @@ impl Cib {
         let mut names = goes(&self.config);
         names.retain(|name| !renames.contains_key(name) && kept.iter().all(|old| !old.names.contains(name)));
         names.retain(|name| !self.has_only_waited(name));
-        let is_detached = names.iter().all(|name| crate::is_joining(self, name));
-        kept.push(RemovedResources { text: self.durable.text.clone(), names, is_detached });
+        kept.push(RemovedResources { text: self.durable.text.clone(), names });
         kept.retain(|old| !old.names.is_empty());
         kept
     }
@@ -159,7 +155,6 @@ impl Cib {
             if !names.is_empty()
                 && let Some(config) = config::parse_stored(&old.text).config
             {
-                let config = if old.is_detached { config.detached(&names) } else { config };
                 self.definitions = Definitions::new(Arc::new(self.definitions.with_removed(&config, &names)));
             }
         }

@@ -43,7 +43,7 @@ pub(crate) fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
             if facts.clone_of(resource).is_none_or(|top| facts[top].meta.globally_unique) {
                 monitor_stopped(plan, resource, interval_ms);
             }
-        } else if let Some(node) = to.filter(|&node| !facts.is_withheld(resource, node))
+        } else if let Some(node) = to
             && (next.is_running() || !plan.is_managed(resource))
         {
             monitor_running(plan, resource, node, interval_ms, operation.options.role);

@@ -175,7 +175,7 @@ impl Draft<'_> {
     pub(crate) fn has_failed_too_often(&self, resource: ResourceIx, node: NodeIx) -> bool {
         let threshold = self.facts[resource].meta.migration_threshold.unwrap_or(i64::from(MANDATORY));
         let failures = self.facts.failures.get(resource, node).map_or(0, |it| it.count.min(it.relevant));
-        threshold != 0 && failures > 0 && failures >= threshold && !self.facts.is_withheld(resource, node)
+        threshold != 0 && failures > 0 && failures >= threshold
     }
 }
 

@@ -58,10 +58,8 @@ impl Draft<'_> {
             self.placed.is_usable(there).cmp(&self.placed.is_usable(here)).then(one.failed.cmp(&other.failed));
         // A group that has begun to stop remains the one that yields.
         let facts = self.facts;
-        let is_partial = |group: ResourceIx, node| {
-            facts[group].children.iter().any(|&it| facts[it].on.is_empty() && !facts.is_withheld(it, node))
-        };
-        let by_members = || is_partial(one.instance, here).cmp(&is_partial(other.instance, there));
+        let is_partial = |group: ResourceIx| facts[group].children.iter().any(|&it| facts[it].on.is_empty());
+        let by_members = || is_partial(one.instance).cmp(&is_partial(other.instance));
         by_state
             .then_with(|| self.compare_by_colocation(one.instance, here, there))
             .then_with(by_members)

@@ -211,14 +211,8 @@ impl OrderCheck<'_, '_, '_, '_> {
             || side.primitives.iter().all(|&at| {
                 let subjects = &self.case.subjects_of[at];
                 self.case.subjects.primitives[at].group.is_none()
-                    || self.is_new_member(at)
                     || subjects.iter().any(|&subject| !self.case.after[subject].is_empty())
             })
-    }
-
-    /// Returns `true` if a roll-out adds a primitive to a cloned group, whose instances are complete without it.
-    fn is_new_member(&self, primitive: usize) -> bool {
-        self.case.situation.roll_outs.get(self.case.subjects.primitives[primitive].id).is_some_and(|it| it.is_new)
     }
 
     /// Returns `true` if other actions do not have to wait for this stop.
@@ -316,7 +310,7 @@ impl OrderCheck<'_, '_, '_, '_> {
             after.into_iter().any(|(_, role)| *role >= wanted)
                 || subjects.any(|&subject| self.case.may_stay(subject, None))
         };
-        if !first.primitives.iter().all(|at| runs(at) || self.is_new_member(*at)) {
+        if !first.primitives.iter().all(runs) {
             let message = format!("is planned without {} (order {})", order.first, order.id);
             self.found.push(self.case.step_violation(AuditRule::Order, &up, message));
         }

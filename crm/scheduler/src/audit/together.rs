@@ -33,8 +33,7 @@ fn check_groups(case: &Case<'_>, found: &mut Vec<Violation>) {
         let Some(beside) = case.subjects.find(&name) else { continue };
         for up in planned_arrivals(case, subject, Role::Started) {
             let there = case.after[beside].iter().any(|(node, _)| *node == up.node);
-            let is_withheld = case.situation.is_withheld(&name, case.nodes[up.node].name);
-            if !there && !is_withheld && !case.may_stay(beside, Some(up.node)) {
+            if !there && !case.may_stay(beside, Some(up.node)) {
                 let message = format!("is planned without {name}, the previous member of group {}", group.id);
                 found.push(case.step_violation(AuditRule::Together, up, message));
             }
@@ -106,16 +105,13 @@ fn check_colocation(case: &Case<'_>, scope: &ConstraintNames<'_>, it: &Colocatio
                 true => it.score.is_mandatory() || !case.is_stuck(primary, up.node),
                 false => it.score.is_mandatory() && (stays(primary, up.node) || counts(primary, up.node)),
             });
-            let is_withheld =
-                |&it: &usize| case.situation.is_withheld(case.subjects.all[it].name, case.nodes[up.node].name);
-            let why =
-                if it.score.is_mandatory() && !with && (primaries.is_empty() || !primaries.iter().all(is_withheld)) {
-                    format!("is planned away from {} (colocation {})", it.primary, it.id)
-                } else if it.score.is_never() && with {
-                    format!("is planned together with {} (colocation {})", it.primary, it.id)
-                } else {
-                    continue;
-                };
+            let why = if it.score.is_mandatory() && !with {
+                format!("is planned away from {} (colocation {})", it.primary, it.id)
+            } else if it.score.is_never() && with {
+                format!("is planned together with {} (colocation {})", it.primary, it.id)
+            } else {
+                continue;
+            };
             found.push(case.step_violation(AuditRule::Together, up, why));
         }
     }

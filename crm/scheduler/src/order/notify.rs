@@ -176,7 +176,6 @@ impl NotifyBuilder<'_, '_> {
         let mut finally = stays.clone();
         if let Some(node) = self.assignment.node[primitive.at()]
             && happens(Task::Start, node)
-            && !self.facts.is_withheld(primitive, node)
             && !finally.contains(&node)
         {
             finally.push(node);

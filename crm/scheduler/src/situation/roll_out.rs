@@ -48,19 +48,8 @@ pub struct ServiceDefinition {
 pub struct RollOutProgress {
     /// Definition that replaces that of the configuration, except for the `updated` instances.
     pub old: Option<ServiceDefinition>,
-    /// `true` for a new member of a cloned group, which runs only in the `updated` instances.
-    #[serde(default)]
-    pub is_new: bool,
     /// Instances that follow the configuration.
     pub updated: BTreeSet<InstanceId>,
     /// Instances that may restart now.
     pub restarting: BTreeSet<InstanceId>,
-}
-
-impl super::Situation {
-    /// Returns `true` for a new member of a cloned group, such as `web` or `web:1`, that does not run on a node yet.
-    pub(crate) fn is_withheld(&self, name: &str, node: &str) -> bool {
-        let roll_out = name.split(':').next().and_then(|primitive| self.roll_outs.get(primitive));
-        roll_out.is_some_and(|it| it.is_new && !it.updated.contains(&InstanceId::new(name, node)))
-    }
 }

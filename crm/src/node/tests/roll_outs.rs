@@ -264,121 +264,25 @@ fn no_reboot_takes_the_last_good_instance() {
     }
 }
 
-/// Returns a cloned group of two members, with an address. `member` has the position and release of a third one.
-fn cloned_group(member: Option<(usize, u32)>, options: &str) -> String {
-    let mut members = vec!["many-base", "many"];
-    member.iter().for_each(|(at, _)| members.insert(*at, "many-side"));
-    let primitive = |name: &&str| {
-        let release = member.filter(|_| *name == "many-side").map_or(1, |it| it.1);
-        format!("[resources.{name}]\nagent = \"ocf:test:{name}\"\nmonitor = \"2s\"\nparams.ip = {release}\n")
+#[test]
+fn a_new_member_of_a_cloned_group_starts_on_all_nodes_and_restarts_those_after_it() {
+    let text = |members: &[&str]| {
+        let tables = members.iter().map(|name| format!("[resources.{name}]\nagent = \"ocf:test:{name}\"\n"));
+        String::from_iter(tables)
+            + &format!("[groups.stack]\nmembers = {members:?}\n[clones.all]\nresource = \"stack\"\n")
     };
-    let (primitives, address) = (members.iter().map(primitive).collect::<String>(), address("after = \"all\"\n"));
-    format!("{primitives}[groups.stack]\nmembers = {members:?}\n[clones.all]\nresource = \"stack\"\n{options}{address}")
-}
-
-/// Lets time pass, and checks the number of members that run on each node.
-#[track_caller]
-fn expect_members(cluster: &mut Cluster, seconds: u64, counts: [usize; 3]) {
-    cluster.pass(Duration::from_secs(seconds));
-    let count = |name: &&str| cluster.running.iter().filter(|(on, it)| *on == node(name) && it != "vip").count();
-    assert_eq!(THREE.iter().map(count).collect::<Vec<_>>(), counts, "{}", cluster.last_events(70));
-    assert!(cluster.place("vip").is_some(), "{}", cluster.last_events(70));
-}
-
-#[test]
-#[ignore = "slow"]
-fn a_new_member_of_a_cloned_group_starts_in_turns() {
-    for (at, options) in (0..3).flat_map(|at| ["", "notify = true\n", "globally-unique = true\n"].map(|it| (at, it))) {
-        let mut cluster = Cluster::idle(THREE, &cloned_group(None, options));
-        let preview = change(&mut cluster, &cloned_group(Some((at, 1)), options));
-        assert!(preview.roll_out_ms.is_some() && preview.outages.is_empty(), "{preview:?}");
-        expect_members(&mut cluster, 5, [2, 3, 2]);
-        expect_members(&mut cluster, 40, [3, 3, 3]);
-        assert_eq!(cluster.ordered("beta", "stop many"), 3 * (2 - at));
-        assert!(cluster.disks.values().all(|it| it.roll_outs.is_empty()));
+    for (members, stops) in [(["many-side", "many"], 3), (["many", "many-side"], 0)] {
+        let mut cluster = Cluster::idle(THREE, &text(&["many"]));
+        let preview = change(&mut cluster, &text(&members));
+        let announced = preview.actions.iter().filter(|it| it.what.starts_with("stop many")).count();
+        cluster.pass(Duration::from_secs(2));
+        assert_eq!(
+            (announced, cluster.ordered("beta", "stop"), cluster.running.len()),
+            (stops, stops, 6),
+            "{preview:?}"
+        );
+        assert!(preview.roll_out_ms.is_none() && cluster.disks.values().all(|it| it.roll_outs.is_empty()));
     }
-}
-
-#[test]
-#[ignore = "slow"]
-fn a_bad_member_pauses_the_roll_out_and_the_other_instances_recover_without_it() {
-    for at in 0..3 {
-        let mut cluster = Cluster::idle(THREE, &cloned_group(None, ""));
-        change(&mut cluster, &cloned_group(Some((at, 0)), ""));
-        expect_members(&mut cluster, 60, [2, 0, 2]);
-        crash(&mut cluster, "alpha");
-        expect_members(&mut cluster, 10, [2, 0, 2]);
-        THREE.iter().for_each(|name| cluster.power_off(name));
-        cluster.boot_all();
-        expect_members(&mut cluster, 60, [2, 0, 2]);
-        change(&mut cluster, &cloned_group(None, ""));
-        expect_members(&mut cluster, 60, [2, 2, 2]);
-        assert!(!has_risk(&mut cluster));
-    }
-}
-
-#[test]
-#[ignore = "slow"]
-fn a_bad_member_is_rolled_back_until_the_file_corrects_it() {
-    for (at, release) in (0..3).flat_map(|at| [(at, 0), (at, 1)]) {
-        let mut cluster = Cluster::idle(THREE, &cloned_group(None, ROLL_BACK));
-        change(&mut cluster, &cloned_group(Some((at, release)), ROLL_BACK));
-        cluster.pass(Duration::from_secs(45));
-        cluster.running.remove(&(node("beta"), "many-side".to_owned()));
-        expect_members(&mut cluster, 60, [2, 2, 2]);
-        assert!(has_risk(&mut cluster));
-        change(&mut cluster, &cloned_group(Some((at, 2)), ROLL_BACK));
-        expect_members(&mut cluster, 60, [3, 3, 3]);
-        assert!(!has_risk(&mut cluster));
-    }
-}
-
-#[test]
-fn a_member_whose_agent_is_missing_costs_one_instance() {
-    let mut cluster = Cluster::idle(THREE, &cloned_group(None, ""));
-    cluster.answers.insert("check many-side".to_owned(), resource_agents::Outcome::NotInstalled.code());
-    change(&mut cluster, &cloned_group(Some((1, 1)), ""));
-    cluster.pass(Duration::from_secs(90));
-    cluster.change("beta", ControlRequest::Cleanup { resource: None, node: None });
-    cluster.pass(Duration::from_secs(90));
-    assert_eq!(cluster.running.iter().filter(|(_, it)| it == "many").count(), 2, "{}", cluster.last_events(70));
-    assert!(has_risk(&mut cluster));
-}
-
-#[test]
-fn a_member_that_is_added_during_a_roll_out_gets_turns_of_its_own() {
-    let changed = |member| cloned_group(member, "").replace("ip = 1", "ip = 2");
-    let mut cluster = Cluster::idle(THREE, &cloned_group(None, ""));
-    change(&mut cluster, &changed(None));
-    cluster.pass(Duration::from_secs(25));
-    change(&mut cluster, &changed(Some((0, 0))));
-    expect_members(&mut cluster, 60, [0, 2, 2]);
-}
-
-#[test]
-fn the_roll_back_of_a_member_outlasts_other_changes_and_failovers() {
-    let bad = cloned_group(Some((0, 0)), ROLL_BACK);
-    let mut cluster = Cluster::idle(THREE, &cloned_group(None, ROLL_BACK));
-    for text in [bad.clone(), bad.replacen("ip = 1", "ip = 2", 1)] {
-        change(&mut cluster, &text);
-        expect_members(&mut cluster, 60, [2, 2, 2]);
-    }
-    change(&mut cluster, &bad.replacen("ip = 1", "ip = 2", 1).replace(", \"many\"]", "]"));
-    cluster.lose(&cluster.place("vip").unwrap());
-    cluster.pass(Duration::from_secs(60));
-    assert!(cluster.place("vip").is_some() && cluster.running.iter().filter(|it| it.1 == "many-base").count() == 2);
-}
-
-#[test]
-fn a_resource_joins_a_cloned_group_in_turns_and_its_removal_meanwhile_stops_no_other() {
-    let joined = cloned_group(Some((0, 1)), "");
-    let mut cluster = Cluster::idle(THREE, &joined.replace("[\"many-side\", ", "["));
-    change(&mut cluster, &joined);
-    cluster.pass(Duration::from_secs(5));
-    assert_eq!(cluster.ordered("beta", "stop many-base"), 1, "{}", cluster.last_events(70));
-    change(&mut cluster, &cloned_group(None, ""));
-    expect_members(&mut cluster, 60, [2, 2, 2]);
-    assert_eq!(cluster.ordered("beta", "stop"), cluster.ordered("beta", "stop many-side"));
 }
 
 #[test]

@@ -56,10 +56,8 @@ pub(super) fn clear_outdated_counts(facts: &mut Facts<'_>) {
             let last_failures = history.operations.iter().filter(|op| op.is_last_failure).filter(known);
             let mut asked =
                 last_failures.filter(|op| matches!(op.name, OperationName::Start | OperationName::Monitor)).peekable();
-            let is_stuck = || history.operations.iter().any(|op| op.is_last_failure && op.name == OperationName::Stop);
-            if facts.is_withheld(resource, node) && facts.failures.get(resource, node).is_some() && !is_stuck()
-                || asked.peek().is_some()
-                    && (history.restart == Some(Restart::Changed) || facts[resource].has_other_agent(history))
+            if asked.peek().is_some()
+                && (history.restart == Some(Restart::Changed) || facts[resource].has_other_agent(history))
             {
                 outdated.push((node, Reason::DefinitionChanged));
             } else if asked.any(|op| digest::compare(facts, resource, node, op).is_changed()) {

@@ -41,7 +41,7 @@ properties! {
     fencing_limit_window: Duration = Duration::from_secs(3600), "fencing-limit-window";
     /// `fencing-test-interval`: maximum age of the last successful fencing of each node; zero: any.
     fencing_test_interval: Duration = Duration::ZERO, "fencing-test-interval";
-    /// `unstable-node-delay`: time for which a node that was lost repeatedly gets no services; zero: none.
+    /// `unstable-node-delay`: time for which a node that was lost repeatedly is the last choice; zero: none.
     unstable_node_delay: Duration = Duration::from_secs(60), "unstable-node-delay";
     /// `startup-fencing`: fence nodes that have not been seen since the cluster started.
     startup_fencing: bool = true, "startup-fencing";

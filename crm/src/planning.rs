@@ -30,6 +30,7 @@ mod status;
 mod takeover;
 mod ticket;
 mod unprobed;
+mod unstable;
 mod validation;
 
 pub(crate) use call::build_single_call;
@@ -106,7 +107,11 @@ impl Situation<'_> {
             roll_outs: roll_out_progress(self.cib),
         };
         prerequisite::avoid_failed_copies(&mut input, self.cib);
-        if self.looks_ahead { with_promotion_offered(&input).0 } else { input }
+        if self.looks_ahead {
+            input = with_promotion_offered(&input).0;
+        }
+        unstable::avoid_unstable_nodes(&mut input, self.cib);
+        input
     }
 }
 

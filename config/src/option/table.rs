@@ -631,8 +631,8 @@ pub(crate) static PROPERTIES: Section = Section {
             "unstable-node-delay",
             duration_between(0, YEAR),
             seconds(60),
-            "Time for which a node must stay online before it gets services, after its third loss in a row. It doubles \
-             with each further loss, up to five times. `\"0s\"` disables the wait.",
+            "Time for which a node is the last choice for services, after its third loss in a row. It doubles with each \
+             further loss, up to five times. `\"0s\"` disables this.",
         ),
         Opt::new(
             "fencing-test-interval",

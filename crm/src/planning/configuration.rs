@@ -1,4 +1,4 @@
-//! Passing changes of the [settings](super::settings) for a plan, for example bans from unstable nodes. Usually there
+//! Passing changes of the [settings](super::settings) for a plan, for example the bans of a roll-out. Usually there
 //! are none, and the plan shares the configuration.
 
 use super::Situation;
@@ -8,9 +8,7 @@ use cib::{Activity, Cib, RollOutStage};
 use config::written::possible_values;
 use config::{MetaAttributes, NodeId, NodeMode, OperationName, PropertyOptions, ResourceId, Role, Score};
 use fencing::HistoryEntry;
-use scheduler::reason::{
-    JOB_CONSTRAINT, REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
-};
+use scheduler::reason::{JOB_CONSTRAINT, REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT};
 use scheduler::situation::{Configuration, InstanceId, Location, LossPolicy, OrderKind, Resource};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -25,7 +23,7 @@ const JOB_STICKINESS: i64 = 10_000;
 pub(super) fn active_configuration(situation: &Situation<'_>, settings: &Settings) -> Arc<Configuration> {
     let mut configuration = Arc::clone(&settings.facts().situation.configuration);
     spare_fenced_nodes(&mut configuration, situation);
-    avoid_nodes(&mut configuration, situation.cib);
+    avoid_unarmed_nodes(&mut configuration, situation.cib);
     // Without quorum, a ban that stops a resource could not be lifted.
     if situation.quorum.quorate {
         avoid_restarting_instances(&mut configuration, situation.cib);
@@ -41,18 +39,16 @@ pub(super) fn active_configuration(situation: &Situation<'_>, settings: &Setting
     configuration
 }
 
-/// Bans resources from nodes that are unstable, or whose watchdog is not armed. Those that run there may stay. So
-/// may a crashed standby: PAF repairs it only in a transition that starts it again.
-fn avoid_nodes(configuration: &mut Arc<Configuration>, cib: &Cib) {
-    for (node, status) in &cib.status.nodes {
-        let unarmed = cib.fencing().lacks_watchdog(node).then_some(UNARMED_CONSTRAINT);
-        let Some(id) = unarmed.or(cib.fencing().is_avoided(node).then_some(UNSTABLE_CONSTRAINT)) else { continue };
+/// Bans resources from nodes whose watchdog is not armed. Those that run there may stay. So may a crashed standby: PAF
+/// repairs it only in a transition that starts it again.
+fn avoid_unarmed_nodes(configuration: &mut Arc<Configuration>, cib: &Cib) {
+    for (node, status) in cib.status.nodes.iter().filter(|(node, _)| cib.fencing().lacks_watchdog(node)) {
         let stays = status.resources.iter().filter(|(id, it)| {
             it.activity() == Activity::Active || it.is_starting() || is_crashed_standby(cib, id, it)
         });
         let stays: BTreeSet<&str> = stays.map(|(id, _)| id.base_name()).collect();
         let is_absent = |top: &&Resource| !top.with_contents().iter().any(|part| stays.contains(part.id.as_str()));
-        let ban = |top: &Resource| Location::on_node(id, top.id.clone(), None, node, Score::NEVER);
+        let ban = |top: &Resource| Location::on_node(UNARMED_CONSTRAINT, top.id.clone(), None, node, Score::NEVER);
         let configuration = Arc::make_mut(configuration);
         configuration.constraints.locations.extend(configuration.resources.iter().filter(is_absent).map(ban));
     }

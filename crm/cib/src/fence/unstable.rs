@@ -1,5 +1,6 @@
-//! Nodes that were lost repeatedly. They get no services until they have stayed online for a time, which doubles with
-//! each further loss. A loss counts when the cluster requests fencing for it, so a restart of a daemon does not.
+//! Nodes that were lost repeatedly. They are the last choice for services until they have stayed online for a time,
+//! which doubles with each further loss. A loss counts when the cluster requests fencing for it, so a restart of a
+//! daemon does not.
 
 use crate::{ChangeNews, Cib, Fencing, Status};
 use api::OverrideEdit;
@@ -36,28 +37,15 @@ impl<'c> Fencing<'c> {
         })
     }
 
-    /// Returns `true` if an unstable node gets no services. It does get them if no other node could.
-    pub fn is_avoided(self, node: &NodeId) -> bool {
-        let is_unstable = |node: &NodeId| self.losses.get(node).is_some_and(|losses| losses.is_unstable);
-        let is_usable = |other: &config::Node| {
-            let mode = self.cluster.overrides.nodes.get(&other.name);
-            mode.map_or(!other.standby && !other.maintenance, |mode| *mode == NodeMode::Online)
-                && self.cluster.nodes.online_incarnation(&other.name).is_some()
-                && !(self.cluster.nodes[&other.name].leaving || other.is_vote_only() || is_unstable(&other.name))
-        };
-        is_unstable(node) && self.cluster.config.ring_nodes().any(is_usable)
-    }
-
     /// Returns the risks of nodes that were lost repeatedly.
     pub fn unstable_risks(self) -> impl Iterator<Item = Risk> {
         self.unstable_nodes().map(move |(node, count, time)| {
             let addresses =
                 self.cluster.config.nodes.get(node).map(|it| it.addresses.join(", ")).filter(|it| !it.is_empty());
             let link = addresses.map_or_else(String::new, |addresses| format!(" ({addresses})"));
-            let effect = if self.is_avoided(node) { "gets no services" } else { "is the last choice for services" };
             let text = format!(
-                "{node} was lost {count} times in a row: check its host and its link{link}. It {effect} until it has \
-                 stayed online for {}; to end this now",
+                "{node} was lost {count} times in a row: check its host and its link{link}. It is the last choice for \
+                 services until it has stayed online for {}; to end this now",
                 format_duration(time)
             );
             Risk::new(RiskKind::Link, format!("losses of {node}"), text)

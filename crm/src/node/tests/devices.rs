@@ -460,6 +460,41 @@ fn an_unstable_node_gets_services_from_an_operator_or_as_the_last_node() {
     }
 }
 
+/// Returns a cluster with these tables, in which gamma is online and unstable.
+fn with_unstable_gamma(rest: &str) -> Cluster {
+    let mut cluster = Cluster::described(THREE, &(text() + rest), STRIP);
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(10));
+    assert_eq!([(); 3].map(|()| lose_gamma(&mut cluster, 5)), [1, 1, 5]);
+    cluster
+}
+
+#[test]
+fn an_unstable_node_gets_only_the_services_that_no_other_node_can_run() {
+    let (ip, db) = (service("ip"), service("db") + "prefer = { alpha = 50 }\navoid = [\"beta\"]\n");
+    for relation in ["with = \"ip\"\n", "[groups.shop]\nmembers = [\"ip\", \"db\"]\n"] {
+        let mut cluster = with_unstable_gamma(&format!("{ip}{db}{relation}"));
+        assert_eq!(cluster.place("db").as_deref(), Some("alpha"));
+        set_mode(&mut cluster, "alpha", Some(NodeMode::Standby));
+        assert_eq!(["ip", "db", "web"].map(|it| cluster.place(it).unwrap_or_default()), ["gamma", "gamma", "beta"]);
+    }
+}
+
+#[test]
+fn an_unstable_node_runs_its_instance_and_is_the_last_choice_for_the_promotion() {
+    let mut cluster = with_unstable_gamma(
+        "[resources.many]\nagent = \"ocf:test:Dummy\"\n[clones.all]\nresource = \"many\"\npromotable = true\n",
+    );
+    assert!(cluster.running.contains(&(node("gamma"), "many".to_owned())));
+    for (name, score, primary) in
+        [("alpha", Some("5"), "alpha"), ("gamma", Some("9"), "alpha"), ("alpha", None, "gamma")]
+    {
+        cluster.set_attribute(name, "master-many", score);
+        cluster.pass(Duration::from_secs(1));
+        assert_eq!(cluster.promoted, [(node(primary), "many".to_owned())].into());
+    }
+}
+
 #[test]
 fn a_node_whose_only_device_is_disabled_is_not_fenced_and_no_preview_says_so() {
     let text = text().replace("agent = \"fence_pdu\"", "agent = \"fence_pdu\"\nenabled = false");

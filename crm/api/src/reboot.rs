@@ -52,8 +52,14 @@ pub struct RebootTurn {
 }
 
 impl RebootTurn {
+    /// Returns the wall clock from which the turn has lasted longer than a reboot takes.
+    #[must_use]
+    pub fn overdue_ms(&self) -> u64 {
+        self.wall_ms.saturating_add(config::to_millis(LONG_TURN) + 1)
+    }
+
     fn is_long(&self, wall_ms: u64) -> bool {
-        u128::from(wall_ms.saturating_sub(self.wall_ms)) > LONG_TURN.as_millis()
+        wall_ms >= self.overdue_ms()
     }
 }
 

@@ -49,7 +49,9 @@ pub use members::number::NodeNumbers;
 pub use members::remote::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
 pub use parts::{Cluster, Fencing, Jobs, Votes};
 pub use quorum::electorate::ArbiterReply;
-pub use reboot::{RebootStep, RemoteReboot, describe_reboots, failed_move, new_turn, problem_after_reboot};
+pub use reboot::{
+    RebootStep, RemoteReboot, awaited_reboot, describe_reboots, failed_move, new_turn, problem_after_reboot,
+};
 pub use replication::generation::Generation;
 pub use replication::last_known::{Evidence, LastKnown};
 pub use replication::lineage::{ChangeId, ChangeLog, Lineage};

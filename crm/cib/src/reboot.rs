@@ -143,6 +143,20 @@ pub fn problem_after_reboot(cib: &Cib, turn: &RebootTurn) -> Option<String> {
     failed.or_else(unfencing).or_else(|| Some(status.risks.iter().find(is_new)?.text.clone())).or_else(behind)
 }
 
+/// Returns the node for whose reboot roll-outs wait at `wall_ms`. They do not wait for an offline node that may never
+/// return: its turn has a problem or is overdue, or it was confirmed as off in this turn.
+pub fn awaited_reboot(cib: &Cib, wall_ms: u64) -> Option<&NodeId> {
+    let reboots = &cib.durable.reboots;
+    let turn @ RebootTurn { node, .. } = reboots.turn.as_ref()?;
+    let mut fencings = cib.fencing().fencings().filter(|it| it.target == *node && it.result.is_ok());
+    let is_awaited = if cib.online_incarnation(node).is_some() {
+        reboots.begun_turn().is_some() || reboots.empties(node)
+    } else {
+        reboots.begun_turn().is_some() && wall_ms < turn.overdue_ms() && fencings.all(|it| it.wall_ms < turn.wall_ms)
+    };
+    is_awaited.then_some(node)
+}
+
 /// Describes reboots that are in progress, with what they wait for.
 pub fn describe_reboots(cib: &Cib) -> Option<String> {
     let reboots = Some(&cib.durable.reboots).filter(|it| !it.is_complete() && it.problem.is_none())?;

@@ -110,7 +110,9 @@ impl fmt::Display for RollOutObstacle {
         match self {
             RollOutObstacle::Job(job) => write!(f, "job {job} is running"),
             RollOutObstacle::Promotion(id) => write!(f, "{id} cannot be promoted yet"),
-            RollOutObstacle::Reboot(node) => write!(f, "{node} has its turn to reboot"),
+            RollOutObstacle::Reboot(node) => {
+                write!(f, "{node} has its turn to reboot (to continue without it: paceline cluster reboot --cancel)")
+            }
             RollOutObstacle::RollOut(clone) => write!(f, "{clone} comes first"),
             RollOutObstacle::Blocked(name) => write!(f, "{name} is blocked (see: paceline explain {name})"),
             RollOutObstacle::Unmanaged(id) => write!(f, "{id} is unmanaged or in maintenance mode"),

@@ -313,18 +313,16 @@ impl Step<'_> {
 
     /// Returns the reboot or roll-out that already costs an instance.
     fn other_procedure(&self) -> Option<Obstacle> {
-        let cib::Durable { reboots, roll_outs, .. } = &self.situation.cib.durable;
+        let roll_outs = &self.situation.cib.durable.roll_outs;
         let is_related = |name| self.clones.get(name).is_some_and(|it| !it.related.is_disjoint(&self.clone.related));
         // A paused dependent may have no instance to spare.
         let restarts = |name| self.clone.restarted_clones.contains(name);
         let other = roll_outs.iter().find(|(name, it)| {
             it.is_busy() && !it.turn.is_empty() && is_related(*name) || it.paused.is_some() && restarts(*name)
         });
-        let node = reboots
-            .begun_turn()
-            .or(reboots.turn.as_ref().filter(|it| reboots.empties(&it.node)))
+        let node = cib::awaited_reboot(self.situation.cib, self.situation.wall_ms)
             .filter(|_| self.pace == Pace::Real)
-            .map(|turn| turn.node.clone());
+            .cloned();
         node.map(Obstacle::Reboot).or(other.map(|(name, _)| Obstacle::RollOut(name.clone())))
     }
 
@@ -432,6 +430,10 @@ impl Step<'_> {
     /// Returns the wall clock at which a wait ends.
     fn deadline_ms(&self, now: &RollOut) -> Option<u64> {
         let length_ms = match (&now.obstacle, now.stage) {
+            (Some(Obstacle::Reboot(_)), _) => {
+                let turn = self.situation.cib.durable.reboots.turn.as_ref()?;
+                return Some(turn.overdue_ms()).filter(|end| *end > self.situation.wall_ms);
+            }
             (Some(Obstacle::Promotion(_)), _) => self.promotion_timeout_ms(now),
             (_, Stage::Ended) => LATE_FAILURE_MS,
             _ => self.observation_ms(now),

@@ -260,6 +260,7 @@ impl Cib {
         self.status.strays.remove(target);
         let incarnation = match self.status.nodes.get(target).map_or(NodeState::Unseen, |node| node.state) {
             NodeState::Offline if self.has_failed_mark(target) => None,
+            NodeState::Offline if crate::awaited_reboot(self, wall_ms) == Some(target) => None,
             NodeState::Online { .. } | NodeState::Offline => return None,
             NodeState::Unseen => None,
             NodeState::Lost { incarnation } => Some(incarnation),

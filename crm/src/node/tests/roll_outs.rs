@@ -195,6 +195,25 @@ fn a_roll_out_waits_for_a_job_and_a_reboot_for_the_roll_out() {
 }
 
 #[test]
+fn a_host_that_does_not_return_from_its_reboot_holds_back_no_roll_out() {
+    for is_confirmed in [true, false] {
+        let mut cluster = Cluster::idle(THREE, &clone(1, ""));
+        cluster.change("alpha", ControlRequest::Reboot { action: RebootAction::Permit });
+        cluster.step(&node("alpha"), crate::node::Input::Shutdown);
+        cluster.run();
+        cluster.lose("alpha");
+        cluster.run();
+        change(&mut cluster, &clone(2, ""));
+        expect(&mut cluster, 59 * 60, "-11");
+        assert!(cluster.summary("beta").procedures.concat().contains("paceline cluster reboot --cancel"));
+        if is_confirmed {
+            cluster.change("beta", ControlRequest::ConfirmFenced { node: node("alpha") });
+        }
+        expect(&mut cluster, if is_confirmed { 40 } else { 100 }, "-22");
+    }
+}
+
+#[test]
 fn an_instance_that_cannot_start_does_not_stop_a_roll_out() {
     let store = service("many-store") + "[clones.stores]\nresource = \"many-store\"\nreplicas = 2\n";
     let (mut cluster, _) = rolling(2, &format!("interleave = true\nafter = \"stores\"\n{store}"));

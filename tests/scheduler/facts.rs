@@ -101,7 +101,7 @@ impl ClusterState {
         self.cib.status.calls += 1;
         let call = self.cib.status.calls;
         let history = self.history(node, &report.resource.clone());
-        history.keep_record(OperationRecord { call, report, wall_ms, fingerprint, migration: None });
+        history.keep_record(OperationRecord { call, report, wall_ms, fingerprint, migration: None, is_early: false });
     }
 
     /// Adds the result "probed, not running" wherever there is no history.

@@ -1,6 +1,7 @@
 //! Operations of resources, and what follows from their results.
 
 pub(crate) mod blocked_stop;
+pub(crate) mod early_probe;
 pub(crate) mod last_probes;
 pub(crate) mod maintenance;
 pub(crate) mod manual_operation;

@@ -359,6 +359,9 @@ pub struct OperationRecord {
     /// Source and target of a live migration.
     #[serde(default)]
     pub migration: Option<(NodeId, NodeId)>,
+    /// `true` for a probe that could not run the agent, and counts as "not running" until it is repeated.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_early: bool,
 }
 
 impl OperationRecord {

@@ -46,6 +46,7 @@ mod risks;
 mod roll_outs;
 mod secrets;
 mod services;
+mod shared_disk;
 mod tickets;
 mod tolerated_failures;
 mod underway;

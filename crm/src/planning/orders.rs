@@ -3,16 +3,17 @@
 //!
 //! Orders that only a running cluster needs are added before the audit, and [`slow_instances`] removes some. After it,
 //! actions are only left out: those that must wait (see [`super::hold`]), with all that depend on them.
+//! The last step adds probes, which cannot violate a rule.
 
 use super::call::CallBuilder;
 use super::edge::add_order;
 use super::takeover::{Takeovers, operations};
 use super::{Situation, hold, slow_instances};
-use crate::schedule::{Action, ActionId, ActionKind, Graph, Waits, configured_name};
-use cib::{Cib, NodeState};
+use crate::schedule::{Action, ActionId, ActionKind, Graph, Waits, configured_name, performed};
+use cib::{Cib, History, NodeState};
 use config::{NodeId, OperationName};
 use membership::Incarnation;
-use resource_agents::Operation;
+use resource_agents::{Operation, Outcome};
 use scheduler::audit::Violation;
 use scheduler::cut::{SafeSchedule, remove_violations};
 use scheduler::facts::Facts;
@@ -70,9 +71,39 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
         let (id, enough) = (ActionId(*place), action.enough);
         actions.push(Action { id, cause, kind, after, enough });
     }
+    repeat_early_probes(situation, facts, &mut actions);
     let graph = Graph { actions };
     // A graph that contains only marks counts as empty.
     AuditedPlan { schedule, graph: if graph.is_empty() { Graph::default() } else { graph }, waits, refused }
+}
+
+/// Adds a probe directly before each start on a node whose probe was [early](cib::History::was_probed_early). If it
+/// fails again, the transition ends.
+fn repeat_early_probes(situation: &Situation<'_>, facts: &Facts<'_>, actions: &mut Vec<Action>) {
+    for at in 0..actions.len() {
+        let Some(Operation { resource, node, name: OperationName::Start, .. }) = performed(&actions[at].kind) else {
+            continue;
+        };
+        let is_probe = |it: &Operation| it.is_probe() && it.resource == *resource && it.node == *node;
+        if !situation.cib.history(node, resource).is_some_and(History::was_probed_early)
+            || actions.iter().filter_map(|it| performed(&it.kind)).any(is_probe)
+        {
+            continue;
+        }
+        let calls = CallBuilder::new(situation, facts, &answer::Schedule::default());
+        let instance = facts.all_resources().find(|&it| facts[it].base == resource.as_str());
+        let Some(Ok((operation, fingerprint))) =
+            instance.map(|it| calls.build_single(it, OperationName::Monitor, node))
+        else {
+            continue;
+        };
+        let cause = Arc::new(Reason::Unknown { resource: resource.to_string(), node: node.to_string() });
+        let operation = Operation { expect: Outcome::NotRunning, ..operation };
+        let kind = ActionKind::Perform { node: node.clone(), operation, fingerprint };
+        let id = ActionId(u32::try_from(actions.len()).expect("all actions have an id"));
+        actions.push(Action { id, kind, after: actions[at].after.clone(), enough: None, cause });
+        actions[at].after.push(id);
+    }
 }
 
 /// Finds live migrations back to a node where a stop from an earlier migration is still due. Returns the indices of

@@ -37,6 +37,7 @@ type PlainResult = Option<Arc<ResourceHistory>>;
 /// Returns `true` if the input for a history on an online node depends only on the cluster file and the advice.
 fn is_plain(cib: &Cib, id: &ResourceId, history: &History) -> bool {
     history.failures.is_empty()
+        && !history.was_probed_early()
         && !cib.status.is_restart_due(id, history)
         && !cib.status.fenced_for.0.contains_key(id.base_name())
         && cib::roll_out_of(cib, id).is_none()
@@ -204,6 +205,9 @@ fn resource_history(
         let fatal = operations.iter_mut().filter(|it| it.exit_code == Outcome::NotConfigured.code());
         fatal.for_each(|it| it.exit_code = Outcome::InvalidParameter.code());
     }
+    if history.was_probed_early() && situation.cib.has_prerequisites_on(node, id) {
+        operations.clear();
+    }
     operations.extend(history.pending.values().map(pending_operation));
     sort_operations(&mut operations);
     Arc::new(ResourceHistory {
@@ -261,9 +265,7 @@ fn operation_status(report: &ActionReport) -> OperationStatus {
     let runs = matches!(report.name, OperationName::Monitor | OperationName::Promote | OperationName::Demote) && !probe;
     match report.outcome {
         Outcome::TimedOut => OperationStatus::TimedOut,
-        Outcome::InsufficientPrivilege | Outcome::NotConfigured | Outcome::Unimplemented if probe => {
-            OperationStatus::NotInstalled
-        }
+        outcome if probe && outcome.is_agent_error() => OperationStatus::NotInstalled,
         outcome if runs && outcome.is_agent_error() => OperationStatus::FailedForNow,
         _ => OperationStatus::Done,
     }

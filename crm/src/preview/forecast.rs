@@ -220,7 +220,14 @@ pub(super) fn assume_started(cib: &mut Cib, wall_ms: u64) {
         let Some((_, PendingOrder { key, expect, fingerprint, .. })) = start else { continue };
         cib.status.calls += 1;
         let report = expected_report(resource, key, expect);
-        history.keep_record(OperationRecord { call: cib.status.calls, report, wall_ms, fingerprint, migration: None });
+        history.keep_record(OperationRecord {
+            call: cib.status.calls,
+            report,
+            wall_ms,
+            fingerprint,
+            migration: None,
+            is_early: false,
+        });
     }
 }
 
@@ -265,7 +272,7 @@ pub(super) fn assume_done(cib: &mut Cib, graph: &Graph, wall_ms: u64) {
                 }
                 let report = expected_report(&operation.resource, OperationKey { name, interval }, expect);
                 let (fingerprint, migration) = (Some(fingerprint.clone()), operation.migration_ends());
-                history.keep_record(OperationRecord { call, report, wall_ms, fingerprint, migration });
+                history.keep_record(OperationRecord { call, report, wall_ms, fingerprint, migration, is_early: false });
             }
             ActionKind::CancelMonitor { node, resource, interval } => {
                 let is_managed = !cib.cluster().is_unmanaged(node, resource);

@@ -289,7 +289,7 @@ impl Engine {
                 }
                 let is_announcement = report.order.is_some_and(|order| self.last.record_result(order));
                 match report.order.and_then(|order| self.orders.remove(&order)) {
-                    Some((action, expected)) if report.outcome.meets(expected) => {
+                    Some((action, expected)) if report.strict_outcome().meets(expected) => {
                         self.stages.finish_action(action.0 as usize);
                         Progress::Foreseen
                     }

@@ -255,7 +255,7 @@ impl Definitions {
     }
 
     /// Returns the names by which a constraint can refer to a resource: its own, its template, and their tags.
-    fn names_of<'d>(&'d self, part: &'d Resource) -> impl Iterator<Item = &'d String> {
+    pub(crate) fn names_of<'d>(&'d self, part: &'d Resource) -> impl Iterator<Item = &'d String> {
         let own = || std::iter::once(&part.id).chain(&part.template);
         let tags = self.written.tags.iter().filter(move |tag| own().any(|it| tag.members.contains(it)));
         own().chain(tags.map(|tag| &tag.id))

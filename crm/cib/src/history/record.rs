@@ -248,6 +248,9 @@ impl Cib {
         if self.online_incarnation(node) != Some(incarnation) {
             return None;
         }
+        if let Some(news) = self.record_early_probe(node, incarnation, report, wall_ms, quorate) {
+            return Some(news);
+        }
         let report =
             &ActionReport { resource: self.durable.service_names.resource_of(&report.resource), ..report.clone() };
         // The DC may report a timeout for an order while the node's own result is on its way. The first of them ends
@@ -312,7 +315,7 @@ impl Cib {
             Some(pending) => (pending.fingerprint, pending.migration),
             None => (history.fingerprint_of(report), None),
         };
-        let record = OperationRecord { call, report: report.clone(), wall_ms, fingerprint, migration };
+        let record = OperationRecord { call, report: report.clone(), wall_ms, fingerprint, migration, is_early: false };
         history.has_unknown_role = record.shows_promoted().is_none()
             && (history.has_unknown_role || report.is_probe() && record.activity() == Activity::Doubtful);
         history.setbacks.add_result(report, counts, wall_ms);

@@ -97,7 +97,14 @@ impl History {
         };
         let single = self.records.iter().find(|record| record.slot() == RecordSlot::Single);
         let wall_ms = single.map_or(0, |record| record.wall_ms);
-        Some(OperationRecord { call: UNCONFIRMED, report, wall_ms, fingerprint: None, migration: None })
+        Some(OperationRecord {
+            call: UNCONFIRMED,
+            report,
+            wall_ms,
+            fingerprint: None,
+            migration: None,
+            is_early: false,
+        })
     }
 }
 

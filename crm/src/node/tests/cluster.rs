@@ -636,6 +636,7 @@ impl Cluster {
 
     /// Runs an agent. The service `in-box` ends with `box`, and `many-promoted` may be promoted several times. A
     /// start with the parameter `ip = 0` fails. With `file`, only the same agent and file find the service.
+    /// The program of `*on-disk` exists only where `*fs` runs.
     fn serve(&mut self, running: Running, action: &str, name: &str) {
         let env = &running.invocation.env;
         let file = env.get("OCF_RESKEY_file").map(|it| format!("{}--{}{it}", family(name), env["OCF_RESOURCE_TYPE"]));
@@ -648,11 +649,13 @@ impl Cluster {
         let fails = whats.iter().any(|what| self.failing.contains(what))
             || env.contains_key("OCF_RESKEY_file") && self.failing.contains(&by_file)
             || action == "start" && running.invocation.env.get("OCF_RESKEY_ip").is_some_and(|ip| ip == "0");
+        let is_disk = |(on, name): &(NodeId, String)| *on == running.node && name.ends_with("fs");
         let code = match action {
             _ if fails => 1,
             _ if self.answers.contains_key(&whats[0]) => self.answers[&whats[0]],
             _ if self.answers.contains_key(&whats[1]) => self.answers[&whats[1]],
             _ if env.contains_key("OCF_RESKEY_file") && self.answers.contains_key(&by_file) => self.answers[&by_file],
+            _ if name.ends_with("on-disk") && !self.running.iter().any(is_disk) => 127,
             "start" => {
                 self.running.insert(here);
                 let is_same = |service: &str| family(service) == family(&real);

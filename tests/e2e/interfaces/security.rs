@@ -1,4 +1,4 @@
-//! Attacks by a damaged file, by local users and by other hosts. `docs/design/past-faults.md` names the test for each
+//! Attacks by a damaged file, by local users and by other hosts. `tests/past-faults.md` names the test for each
 //! fault.
 
 use crate::harness::programs::KilledOnDrop;

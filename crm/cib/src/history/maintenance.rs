@@ -222,12 +222,29 @@ impl Cib {
             node,
             if report.cannot_check() { old.and(Some(Mark::Failed)) } else { is_open.then_some(Mark::Due) },
         );
+        if report.is_probe() {
+            self.confirm_later_members(node, id);
+        }
         self.settle_roles(id);
         let marks = self.status.unverified.get(id.base_name()).filter(|_| self.runs_completely(id)).cloned();
         for other in marks.iter().flat_map(|it| it.keys()) {
             if !self.status.nodes.instances(id, other).any(|(_, it)| it.may_run()) {
                 self.set_mark(id, other, self.cluster().is_unmanaged(other, id).then_some(Mark::Due));
             }
+        }
+    }
+
+    /// Takes the members of a group as stopped whose agent no longer works on a node, if people have stopped an earlier
+    /// member there. It may be the file system with their program.
+    fn confirm_later_members(&mut self, node: &NodeId, id: &ResourceId) {
+        let top = self.definitions.enclosing_chain(id.base_name()).first().and_then(|it| ResourceId::new(&it.id).ok());
+        let mut follows_stop = false;
+        for name in top.map(|it| self.definitions.primitives(&it)).unwrap_or_default() {
+            let states = Vec::from_iter(self.status.nodes.instances(&name, node).map(|(_, it)| it.activity()));
+            if follows_stop && states.contains(&Activity::Doubtful) && self.mark(&name, node) == Some(Mark::Failed) {
+                self.confirm_stopped(&name, node);
+            }
+            follows_stop |= states == [Activity::Inactive];
         }
     }
 

@@ -70,6 +70,34 @@ fn maintenance_mode_and_restarts_of_daemons_need_no_confirmation() {
 }
 
 #[test]
+fn a_group_that_is_stopped_or_moved_by_hand_needs_no_confirmation() {
+    for (started, place) in [(&[][..], "alpha"), (&["fs", "ip", "on-disk"], "beta")] {
+        let rest = tables(GROUP);
+        let mut cluster = cluster_without(&[], &rest);
+        expect_place(&mut cluster, "alpha");
+        cluster.change_file("alpha", &(rest.clone() + "[properties]\nmaintenance-mode = true\n"));
+        cluster.pass(Duration::from_secs(5));
+        cluster.running = started.iter().map(|it| (node("beta"), (*it).to_owned())).collect();
+        cluster.change_file("alpha", &rest);
+        expect_place(&mut cluster, place);
+        assert!(cluster.fenced.is_empty() && !cluster.calls.contains_key("stop on-disk"));
+    }
+}
+
+#[test]
+fn a_node_that_lacks_the_program_after_the_mount_needs_no_confirmation() {
+    let rest = service("many-fs") + "[clones.disks]\nresource = \"many-fs\"\n" + &service("on-disk");
+    let rest = rest + "after = \"disks\"\nprefer.beta = 5\n";
+    let mut cluster = cluster_without(&["check on-disk on gamma"], &rest);
+    expect_place(&mut cluster, "beta");
+    cluster.change_file("alpha", &(rest.clone() + "[properties]\nmaintenance-mode = true\n"));
+    cluster.pass(Duration::from_secs(5));
+    cluster.running.remove(&(node("beta"), "on-disk".to_owned()));
+    cluster.change_file("alpha", &rest);
+    expect_place(&mut cluster, "beta");
+}
+
+#[test]
 fn a_program_that_is_missing_after_the_mount_rules_out_its_node() {
     for relation in RELATIONS {
         let rest = tables(&format!("prefer = {{ alpha = 500, beta = 50 }}\nfailure-timeout = \"20s\"\n{relation}"));

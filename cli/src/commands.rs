@@ -36,6 +36,7 @@ mod pcs;
 mod period;
 mod pointer;
 mod property;
+mod protection;
 mod question;
 mod quorum;
 mod records;

@@ -77,7 +77,7 @@ pub use operation::{OPERATION_TIMEOUT, OnFail, Operation, OperationName, Operati
 pub use option::{Options, cluster_options};
 pub use order_loop::{DroppedOrder, OrderLoop};
 pub use outlet::Outlet;
-pub use overrides::{NodeMode, Overrides, PlannedMove, TargetRole, Ticket};
+pub use overrides::{NodeMode, Overrides, PlannedMove, Protection, TargetRole, Ticket};
 pub use parse::{MAX_FILE, ParsedFile, parse, parse_stored, replace_parts, replicated};
 pub use position::Parameter;
 pub use problem::{Problem, Severity};

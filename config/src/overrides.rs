@@ -1,10 +1,12 @@
-//! Operator overrides of the cluster file: standby, moves, bans, enable and disable, tickets.
+//! Operator overrides of the cluster file: standby, maintenance mode, moves, bans, enable and disable, tickets.
 //!
 //! Overrides are durable and replicated like the cluster file but not part of it, so that applying a file again (from
 //! version control, for example) does not take a node out of standby. `paceline status` lists each override with the
 //! command that removes it.
 
 use crate::id::{NodeId, ResourceId};
+use crate::written::{AttributeSet, Configuration, Resource, possible_values};
+use crate::{Config, MetaAttributes, PropertyOptions, Score};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,6 +19,9 @@ pub struct Overrides {
     /// Target roles of resources: `paceline resource enable|disable RESOURCE`.
     #[serde(default)]
     pub target_roles: BTreeMap<ResourceId, TargetRole>,
+    /// Maintenance mode of the cluster, and unmanaged resources. These add to what the cluster file sets.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub protections: BTreeSet<Protection>,
     /// Destinations of moves: `paceline resource move RESOURCE NODE`, until `paceline resource clear RESOURCE`.
     #[serde(default)]
     pub moves: BTreeMap<ResourceId, NodeId>,
@@ -33,6 +38,95 @@ pub struct Overrides {
     /// Remaining moves of `paceline resource rebalance`. The first one is in progress.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub rebalance: Vec<PlannedMove>,
+}
+
+/// Option that protects work by hand.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Protection {
+    /// `maintenance-mode = true` for the cluster.
+    MaintenanceMode,
+    /// `managed = false` for a resource.
+    Unmanaged(ResourceId),
+    /// `maintenance = true` for a resource.
+    Maintenance(ResourceId),
+}
+
+impl Protection {
+    /// Returns the protected resource; `None` for the cluster.
+    #[must_use]
+    pub fn resource(&self) -> Option<&ResourceId> {
+        if let Protection::Unmanaged(name) | Protection::Maintenance(name) = self { Some(name) } else { None }
+    }
+
+    /// Returns the same option for another resource.
+    #[must_use]
+    pub fn with_resource(&self, name: ResourceId) -> Protection {
+        match self {
+            Protection::MaintenanceMode => Protection::MaintenanceMode,
+            Protection::Unmanaged(_) => Protection::Unmanaged(name),
+            Protection::Maintenance(_) => Protection::Maintenance(name),
+        }
+    }
+
+    /// Describes the begin or the end of the protection.
+    #[must_use]
+    pub fn describe(&self, begins: bool) -> String {
+        let subject = self.resource().map_or("the cluster", ResourceId::as_str);
+        let state = if matches!(self, Protection::Unmanaged(_)) { "unmanaged" } else { "in maintenance mode" };
+        format!("{subject} is {}{state}", if begins { "" } else { "no longer " })
+    }
+}
+
+impl Configuration {
+    /// Returns the resource, group or clone whose own option makes this resource unmanaged. There is none if the option
+    /// is in the defaults, or has a rule.
+    #[must_use]
+    pub fn unmanaged_part(&self, name: &str) -> Option<&str> {
+        let origin = self.chain(name)?.into_iter().rfind(|it| {
+            let mut always = it.meta.iter().filter(|set| set.rule.is_none());
+            always.any(|set| set.values.managed == Some(false) || set.values.maintenance == Some(true))
+        });
+        origin.map(|it| it.id.as_str())
+    }
+}
+
+impl Config {
+    /// Returns `true` if the cluster file sets this option, always or at certain times.
+    #[must_use]
+    pub fn has_protection(&self, protection: &Protection) -> bool {
+        let Some(name) = protection.resource() else { return self.properties.maintenance_mode };
+        let is_set = |it: &MetaAttributes| match protection {
+            Protection::Maintenance(_) => it.maintenance,
+            _ => it.managed.map(|managed| !managed),
+        };
+        let chain = self.written.chain(name.as_str()).unwrap_or_default();
+        possible_values(&self.written, &chain, is_set).contains(&Some(true))
+    }
+
+    /// Returns this configuration as if the cluster file had these options.
+    #[must_use]
+    pub fn with_protections(mut self, protections: &BTreeSet<Protection>) -> Config {
+        fn strongest<T>(values: T) -> AttributeSet<T> {
+            AttributeSet { id: "override".to_owned(), score: Score::MANDATORY, rule: None, values }
+        }
+        fn protect(resource: &mut Resource, protections: &BTreeSet<Protection>) {
+            let has = |kind: fn(_) -> _| ResourceId::new(&resource.id).is_ok_and(|it| protections.contains(&kind(it)));
+            let managed = has(Protection::Unmanaged).then_some(false);
+            let maintenance = has(Protection::Maintenance).then_some(true);
+            if managed.or(maintenance).is_some() {
+                resource.meta.push(strongest(MetaAttributes { managed, maintenance, ..MetaAttributes::default() }));
+            }
+            resource.parts_mut().into_iter().for_each(|part| protect(part, protections));
+        }
+        self.written.resources.iter_mut().for_each(|top| protect(top, protections));
+        if protections.contains(&Protection::MaintenanceMode) {
+            self.properties.maintenance_mode = true;
+            let values = PropertyOptions { maintenance_mode: Some(true), ..PropertyOptions::default() };
+            self.written.properties.push(strongest(values));
+        }
+        self
+    }
 }
 
 /// One move of a rebalance.

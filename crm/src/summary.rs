@@ -10,7 +10,7 @@ mod source;
 mod suspects;
 mod wanted;
 
-pub(crate) use derive::{SummaryContext, cluster_activity, is_disabled, is_managed, manage_command};
+pub(crate) use derive::{SummaryContext, cluster_activity, end_maintenance, is_disabled, is_managed, manage_command};
 pub(crate) use misplaced::{leave_obstacles, misplaced_resources};
 use resource::agent_error;
 pub(crate) use risks::cluster_risks;

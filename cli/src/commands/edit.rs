@@ -6,13 +6,15 @@
 
 use super::Context;
 use super::apply::{FilePlan, check_dry_run, check_environment};
+use super::protection::Protections;
 use super::run_options::RunOptions;
 use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
 use crate::cluster_file::{ClusterFile, replace_file};
 use crate::installed::AgentCheck;
-use api::control::{ControlRequest, ControlResponse, Interruption, OutageKind, Refusal};
-use client::{CHANGE_TIMEOUT, ChangeResult, Failure};
-use config::{Config, Severity};
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse, Interruption, OutageKind, PreviewCommand, Refusal};
+use client::{CHANGE_TIMEOUT, ChangeResult, Client, Failure};
+use config::{Config, Protection, Severity};
 use config_edit::{EditError, Editor, FileChange};
 use screens::render;
 use screens::render::text::wrap;
@@ -87,7 +89,10 @@ pub(crate) struct ShowOptions {
 impl ShowOptions {
     /// Prints a part of the file.
     pub(super) fn show(&self, part: config_edit::FilePart, context: &Context<'_>) -> Result<(), Failure> {
-        let editor = self.editor(context)?;
+        let editor = match part {
+            config_edit::FilePart::Properties if self.file.is_none() => active_properties(context)?,
+            _ => self.editor(context)?,
+        };
         let shown = editor.show(part, &self.names).map_err(edit_failure)?;
         if self.json {
             let mut tables = toml_to_json(&shown)?;
@@ -136,6 +141,18 @@ impl ShowOptions {
     }
 }
 
+/// Returns the active configuration, with a maintenance mode that a command has set.
+fn active_properties(context: &Context<'_>) -> Result<Editor, Failure> {
+    let mut client = context.connect()?;
+    let mut editor = Editor::parse(&client.request_config_text()?.0).map_err(edit_failure)?;
+    if client.request_status()?.protections.contains(&Protection::MaintenanceMode) {
+        let mode = FileChange::SetProperties(vec!["maintenance-mode=true".to_owned()]);
+        editor.apply_change(&mode).map_err(edit_failure)?;
+        context.output.note("a command has set maintenance-mode, outside the cluster file");
+    }
+    Ok(editor)
+}
+
 /// Change, with the command line that requested it.
 pub(super) struct EditRequest<'a> {
     /// `None` if all settings of the command are ignored.
@@ -157,7 +174,7 @@ pub(super) fn edit_config(
     let asked = EditRequest { change, words, how };
     match &how.file {
         Some(path) => asked.change_file(path, context),
-        None => asked.change_cluster(context).inspect(|()| asked.report_unmanaged(context)),
+        None => asked.change_with_overrides(context).inspect(|()| asked.report_unmanaged(context)),
     }
 }
 
@@ -242,13 +259,46 @@ impl EditRequest<'_> {
         }
     }
 
-    fn change_cluster(&self, context: &Context<'_>) -> Result<(), Failure> {
-        let mut client = context.connect()?;
-        let before = if self.how.run.wait && !self.how.run.dry_run {
-            Some(request_status_once_joined(&mut client)?)
-        } else {
-            None
+    /// Changes the running cluster. Protections begin before a change of its file, and end after it.
+    fn change_with_overrides(&self, context: &Context<'_>) -> Result<(), Failure> {
+        let client = &mut context.connect()?;
+        let Some(change) = self.change.clone().filter(Protections::concern) else {
+            return self.change_cluster(client, context);
         };
+        let (config, (text, _)) = (client.request_config()?, client.request_config_text()?);
+        // An invalid word must not leave a part of the command done.
+        Editor::parse(&text).and_then(|mut editor| editor.apply_change(&change)).map_err(edit_failure)?;
+        let (begin, change, end) = Protections::split(change, &config, &client.request_status()?.protections);
+        if self.how.run.dry_run && change.is_some() && (begin.is_some() || end.is_some()) {
+            context.output.note("this changes an override and the cluster file; each preview shows only its part");
+        }
+        let config = Some(config);
+        let named = self.named_resources([&config, &None]);
+        let send = |client: &mut Client, edit: OverrideEdit, wait: bool| {
+            let (done, request) = (edit.to_string(), ControlRequest::Override { edit: edit.clone() });
+            if self.how.run.dry_run {
+                return super::outage::show_preview(client, &request, context);
+            }
+            let yes = self.how.run.yes;
+            let preview = super::outage::confirm_command(client, PreviewCommand::Override(edit), yes, context)?;
+            super::outage::report_outages(&preview.outages, context);
+            let stops_others = super::outage::confirm_others(client, &preview, |it| named.contains(it), yes)?;
+            let expected =
+                ExpectedResult::Changed { names: named.iter().map(|&it| it.to_owned()).collect(), stops_others };
+            context.request_change_with(client, &request, &done, wait.then_some(expected))
+        };
+        let mut how = self.how.clone();
+        how.run.wait &= end.is_none();
+        begin.map_or(Ok(()), |edit| send(client, edit, how.run.wait && change.is_none()))?;
+        if change.is_some() {
+            EditRequest { change, words: self.words.clone(), how: &how }.change_cluster(client, context)?;
+        }
+        end.map_or(Ok(()), |edit| send(client, edit, self.how.run.wait))
+    }
+
+    fn change_cluster(&self, client: &mut Client, context: &Context<'_>) -> Result<(), Failure> {
+        let before =
+            if self.how.run.wait && !self.how.run.dry_run { Some(request_status_once_joined(client)?) } else { None };
         for attempt in 0..TRIES {
             std::thread::sleep(PAUSE_STEP * attempt);
             let (text, base) = client.request_config_text()?;
@@ -258,7 +308,7 @@ impl EditRequest<'_> {
                 context.output.line("nothing changed: already up to date");
                 let names = self.named_resources([&old.parsed.config, &None]).into_iter().map(str::to_owned).collect();
                 let expected = ExpectedResult::Changed { names, stops_others: false };
-                return before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &expected, &before));
+                return before.map_or(Ok(()), |before| wait_and_check(client, context, &expected, &before));
             }
             let file = self.check_result(&old, new, ACTIVE_CONFIG, context)?;
             // In a sandbox, the text must be adapted again only if nodes, addresses or fence devices changed.
@@ -266,21 +316,21 @@ impl EditRequest<'_> {
                 file.check(context.output)?;
                 file.text.clone()
             } else {
-                file.text_for_daemon(&client, context.output)?
+                file.text_for_daemon(client, context.output)?
             };
-            let plan = FilePlan::request(&mut client, text.clone())?;
+            let plan = FilePlan::request(client, text.clone())?;
             let FilePlan { differences, preview, stopped, .. } = &plan;
             if self.how.run.dry_run {
                 context.output.print(&render::plan::format_plan(differences, preview, stopped, context.output.paint));
                 return check_dry_run(
-                    &mut client,
+                    client,
                     (&text, file.valid_config(context.output)?),
                     &plan,
                     self.how.force,
                     context,
                 );
             }
-            super::outage::confirm_preview(&mut client, preview, self.how.run.yes, context)?;
+            super::outage::confirm_preview(client, preview, self.how.run.yes, context)?;
             if preview.roll_out_ms.is_some() {
                 let describe = |it: &Interruption| {
                     format!("{} is interrupted ({})", it.resource, render::plan::format_downtime(it))
@@ -295,14 +345,14 @@ impl EditRequest<'_> {
                     && preview.outages.iter().any(|it| it.kind == OutageKind::Stops && it.resource.as_str() == name)
             };
             let has_others = super::outage::confirm_others(
-                &mut client,
+                client,
                 preview,
                 |it| named.contains(it) && !is_lost(it),
                 self.how.run.yes,
             )?;
             if !self.how.force {
                 check_environment(
-                    &mut client,
+                    client,
                     (&text, file.valid_config(context.output)?),
                     &plan,
                     AgentCheck::Parameters,
@@ -319,7 +369,7 @@ impl EditRequest<'_> {
                     let storage = ChangeResult { revision, changed, only_copy }.describe_storage();
                     let storage = if only_copy { format!(", and {storage}") } else { String::new() };
                     context.output.line(&format!("active as configuration {revision}{storage}"));
-                    return before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &expected, &before));
+                    return before.map_or(Ok(()), |before| wait_and_check(client, context, &expected, &before));
                 }
                 ControlResponse::Refused { kind: Refusal::Conflict, .. } => {
                     context.output.note("another change came first: trying again");

@@ -275,6 +275,7 @@ mod tests {
             jobs: Vec::new(),
             fencing: Vec::new(),
             overrides: Vec::new(),
+            protections: Vec::new(),
             failures: if failed > 0 { vec![failure] } else { Vec::new() },
             risks: Vec::new(),
         }

@@ -1,7 +1,7 @@
 //! Changes of the overrides, with which operators deviate from the cluster file.
 
 use crate::join_names;
-use config::{NodeId, NodeMode, Overrides, PlannedMove, ResourceId, TargetRole, Ticket};
+use config::{NodeId, NodeMode, Overrides, PlannedMove, Protection, ResourceId, TargetRole, Ticket};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -74,6 +74,10 @@ pub enum OverrideEdit {
         /// Reason why no further move is made.
         problem: Option<String>,
     },
+    /// `paceline resource unmanage`, `paceline property set maintenance-mode=true`.
+    Protect(Vec<Protection>),
+    /// Ends `Protect`. An option that the cluster file sets too stays active.
+    Unprotect(Vec<Protection>),
 }
 
 /// Role of each resource; `null` deletes its override.
@@ -135,6 +139,9 @@ impl OverrideEdit {
             | OverrideEdit::Move { resource, .. }
             | OverrideEdit::Ban { resource, .. } => vec![resource],
             OverrideEdit::TargetRoles(roles) => roles.keys().collect(),
+            OverrideEdit::Protect(all) | OverrideEdit::Unprotect(all) => {
+                all.iter().filter_map(Protection::resource).collect()
+            }
             OverrideEdit::Node { .. }
             | OverrideEdit::Ticket { .. }
             | OverrideEdit::Rebalance(_)
@@ -178,6 +185,8 @@ impl OverrideEdit {
                 set(&mut overrides.moves, resource, to.as_ref()) || lifted || stays
             }
             OverrideEdit::TargetRoles(_) => self.split().iter().filter(|it| it.apply_to(overrides)).count() > 0,
+            OverrideEdit::Protect(all) => all.iter().filter(|&it| overrides.protections.insert(it.clone())).count() > 0,
+            OverrideEdit::Unprotect(all) => all.iter().filter(|it| overrides.protections.remove(it)).count() > 0,
             OverrideEdit::Rebalance(moves) => std::mem::replace(&mut overrides.rebalance, moves.clone()) != *moves,
             OverrideEdit::EndRebalanceMove { ended, problem } => {
                 let is_current = overrides.rebalance.first() == Some(ended);
@@ -238,6 +247,8 @@ impl fmt::Display for OverrideEdit {
             OverrideEdit::Ban { resource, node, banned: true } => write!(f, "{resource} is banned from {node}"),
             OverrideEdit::Ban { resource, node, banned: false } => write!(f, "{resource} may run on {node} again"),
             OverrideEdit::TargetRoles(_) => f.write_str(&join_names(self.split())),
+            OverrideEdit::Protect(all) => f.write_str(&join_names(all.iter().map(|it| it.describe(true)))),
+            OverrideEdit::Unprotect(all) => f.write_str(&join_names(all.iter().map(|it| it.describe(false)))),
             OverrideEdit::Rebalance(moves) if moves.is_empty() => write!(f, "the rebalance is cancelled"),
             OverrideEdit::Rebalance(moves) => write!(f, "a rebalance moves {}", join_names(moves)),
             OverrideEdit::EndRebalanceMove { ended, problem: None } => write!(f, "the rebalance has moved {ended}"),

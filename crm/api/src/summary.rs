@@ -54,6 +54,9 @@ pub struct Summary {
     pub fencing: Vec<FencingSummary>,
     /// Active overrides, with the commands that remove them.
     pub overrides: Vec<OverrideSummary>,
+    /// Options that commands have set outside the cluster file, to protect work by hand.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub protections: Vec<config::Protection>,
     /// Failures that still count, newest last.
     pub failures: Vec<FailureSummary>,
     /// Conditions that cost a service with the next failure or change, such as disabled fencing.

@@ -57,7 +57,7 @@ impl Cluster<'_> {
         let unmanaged =
             unmanaged.filter(|it| self.config.resources.contains_key(*it) && !self.definitions.may_be_managed(it));
         let unmanaged = unmanaged.cloned().map(ActiveOverride::Unmanaged);
-        let maintenance = self.config.properties.maintenance_mode.then_some(ActiveOverride::Maintenance);
+        let maintenance = self.definitions.properties.maintenance_mode.then_some(ActiveOverride::Maintenance);
         modes.chain(roles).chain(moves).chain(bans).chain(tickets).chain(unmanaged).chain(maintenance).collect()
     }
 }

@@ -522,6 +522,9 @@ impl Cib {
         if !edit.apply_to(&mut self.durable.overrides) && !was_lost {
             return Ok(stable);
         }
+        if matches!(edit, OverrideEdit::Protect(_) | OverrideEdit::Unprotect(_)) {
+            self.update_definitions();
+        }
         self.create_version(context);
         Ok(Some(ChangeNews::Overridden(edit.clone())))
     }
@@ -545,7 +548,10 @@ impl Cib {
             OverrideEdit::Ticket { ticket, edit } => return self.check_ticket_edit(ticket, *edit),
             OverrideEdit::TargetRoles(_) => return edit.split().iter().try_for_each(|it| self.check_override(it)),
             OverrideEdit::Rebalance(moves) => return self.check_rebalance(moves),
-            OverrideEdit::EndRebalanceMove { .. } => (None, None),
+            OverrideEdit::Protect(_) => {
+                return edit.resources().into_iter().try_for_each(|it| self.cluster().check_resource(it));
+            }
+            OverrideEdit::EndRebalanceMove { .. } | OverrideEdit::Unprotect(_) => (None, None),
         };
         if let Some(node) = node {
             self.cluster().check_node(node)?;

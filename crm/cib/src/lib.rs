@@ -338,6 +338,7 @@ impl Cib {
         // These moves were planned for the previous file.
         overrides.rebalance.clear();
         overrides.target_roles.retain(|resource, _| self.cluster().is_resource(resource));
+        overrides.protections.retain(|it| it.resource().is_none_or(|resource| self.cluster().is_resource(resource)));
         overrides.moves.retain(|resource, _| self.cluster().is_resource(resource));
         overrides.passing_moves.retain(|resource| overrides.moves.contains_key(resource));
         overrides.bans.retain(|resource, _| self.cluster().is_resource(resource));

@@ -31,6 +31,7 @@ mod parameters;
 mod places;
 mod previews;
 mod private_attributes;
+mod protections;
 mod queries;
 mod quorum;
 mod rebalance;

@@ -232,7 +232,7 @@ fn spare_fenced_nodes(configuration: &mut Arc<Configuration>, situation: &Situat
 pub(super) fn end_maintenance(configuration: &mut Configuration, modes: &[NodeMode]) {
     fn manage(resource: &mut Resource) {
         let managed = MetaAttributes { managed: Some(true), maintenance: Some(false), ..MetaAttributes::default() };
-        resource.meta.insert(0, overriding_set("managed", managed));
+        resource.meta.push(overriding_set("managed", managed));
         resource.parts_mut().into_iter().for_each(manage);
     }
     configuration.resources.iter_mut().for_each(manage);
@@ -244,5 +244,5 @@ pub(super) fn end_maintenance(configuration: &mut Configuration, modes: &[NodeMo
     };
     attributes.for_each(|set| set.values.retain(|value| !ends(&value.name)));
     let properties = PropertyOptions { maintenance_mode: Some(false), ..PropertyOptions::default() };
-    configuration.properties.insert(0, overriding_set("managed", properties));
+    configuration.properties.push(overriding_set("managed", properties));
 }

@@ -100,6 +100,7 @@ pub(crate) fn summarize(
         jobs: cib.config.jobs.values().map(|job| summarize_job(cib, job)).collect(),
         fencing: open_fencing(cib, context),
         overrides: cib.cluster().active_overrides().iter().map(|active| describe_override(cib, active)).collect(),
+        protections: cib.durable.overrides.protections.iter().cloned().collect(),
         failures: failures(cib, now, schedule, context.wall_ms),
         risks,
     }
@@ -262,8 +263,8 @@ fn summarize_roll_out(
 }
 
 /// Returns the instruction that ends the maintenance mode of a node.
-pub(super) fn end_maintenance(cib: &Cib, node: &NodeId) -> String {
-    match cib.config.properties.maintenance_mode {
+pub(crate) fn end_maintenance(cib: &Cib, node: &NodeId) -> String {
+    match cib.definitions.properties.maintenance_mode {
         true => "paceline property set maintenance-mode=false".to_owned(),
         false => format!("paceline node online {node}"),
     }
@@ -343,12 +344,8 @@ pub(super) fn describe_override(cib: &Cib, active: &ActiveOverride) -> OverrideS
 
 /// Returns the command that removes the option by which a resource, its group or its clone is unmanaged.
 pub(crate) fn manage_command(cib: &Cib, resource: &ResourceId) -> String {
-    let origin = cib.definitions.enclosing_chain(resource.base_name()).into_iter().rfind(|it| {
-        let mut always = it.meta.iter().filter(|set| set.rule.is_none());
-        always.any(|set| set.values.managed == Some(false) || set.values.maintenance == Some(true))
-    });
-    // Otherwise, the option is in the defaults, or has a rule.
-    origin.map_or_else(|| "paceline config edit".to_owned(), |it| format!("paceline resource manage {}", it.id))
+    let origin = cib.definitions.written.unmanaged_part(resource.base_name());
+    origin.map_or_else(|| "paceline config edit".to_owned(), |it| format!("paceline resource manage {it}"))
 }
 
 /// Returns `true` if failures still keep a resource from running on their node.

@@ -274,6 +274,12 @@ fn run_request(wanted: &AttributeRequest) -> Result<Reply, Reply> {
 fn configured_value(client: &mut Client, wanted: &AttributeRequest, node: &NodeId) -> Result<Option<String>, Reply> {
     match wanted.about {
         AttributeScope::Transient => Ok(None),
+        AttributeScope::Cluster
+            if wanted.name == "maintenance-mode"
+                && crate::summary(client)?.protections.contains(&config::Protection::MaintenanceMode) =>
+        {
+            Ok(Some("true".to_owned()))
+        }
         AttributeScope::Node | AttributeScope::Cluster | AttributeScope::Utilization => {
             Ok(value_in_file(&active_config(client)?, wanted.about, &wanted.name, node))
         }

@@ -208,6 +208,11 @@ pub fn waiting_for_results() -> Result<(), String> {
         sandbox.shell("alpha", "paceline status web")?.expect_output(0, &["undo with: paceline config edit"])?;
         check("resource defaults update maintenance=", 0, idle, "gamma")?;
         check("resource unmanage web", 0, idle, "gamma")?;
+        check("property set maintenance-mode=true", 0, idle, "gamma")?;
+        sandbox.shell("alpha", "paceline property config")?.expect_output(0, &["maintenance-mode = true"])?;
+        let file = "paceline config show | grep -c -e maintenance-mode -e managed";
+        sandbox.shell("alpha", file)?.expect_output(1, &["0"])?;
+        check("property unset maintenance-mode", 0, idle, "gamma")?;
         check("resource disable web", 1, "web is disabled;", "gamma")?;
         check("resource manage web", 0, idle, "")?;
         check("resource enable web", 0, idle, "gamma")?;

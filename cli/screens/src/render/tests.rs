@@ -125,6 +125,7 @@ fn healthy() -> Summary {
         jobs: Vec::new(),
         fencing: Vec::new(),
         overrides: Vec::new(),
+        protections: Vec::new(),
         failures: Vec::new(),
         risks: Vec::new(),
     }

@@ -99,7 +99,7 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
     context.output.print(&format!(
         "{shown} contains the cluster file and the key of the certificate authority. Anyone who has it can join the \
          cluster and read its passwords: keep it in a safe place that is not on a node.\nIt has no overrides: after a \
-         restore of all nodes, disabled resources start, and standby and bans end.\nOn a new host: paceline \
+         restore of all nodes, disabled resources start, and standby, maintenance mode and bans end.\nOn a new host: paceline \
          cluster restore {shown} --name NODE\n"
     ));
     if let Some(key) = args.key.as_deref().filter(|_| !secrets.is_empty()).map(Path::display) {

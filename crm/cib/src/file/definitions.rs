@@ -11,7 +11,8 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Cluster file together with the removed resources that may still run, which are disabled.
+/// Cluster file together with the [protections](config::Protection) that commands have set, and the removed resources
+/// that may still run, which are disabled.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Definitions {
     config: Arc<Config>,

@@ -5,7 +5,7 @@ use crate::{Activity, Cib, Cluster, Definitions, History, NodeState, ViewContext
 use api::RefusedChange;
 use api::control::Refusal;
 use config::written::Resource;
-use config::{Config, Renames, ResourceId, TargetRole};
+use config::{Config, Protection, Renames, ResourceId, TargetRole};
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,6 +18,9 @@ pub struct RemovedResources {
     pub text: String,
     /// Names of the primitives.
     pub names: BTreeSet<ResourceId>,
+    /// Protections of the resources that the next file lacked. An unmanaged resource does not stop.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub protections: BTreeSet<Protection>,
 }
 
 impl Cluster<'_> {
@@ -115,7 +118,9 @@ impl Cib {
         let mut names = goes(&self.config);
         names.retain(|name| !renames.contains_key(name) && kept.iter().all(|old| !old.names.contains(name)));
         names.retain(|name| !self.has_only_waited(name));
-        kept.push(RemovedResources { text: self.durable.text.clone(), names });
+        let mut protections = self.durable.overrides.protections.clone();
+        protections.retain(|it| it.resource().is_some_and(|name| next.written.chain(name.as_str()).is_none()));
+        kept.push(RemovedResources { text: self.durable.text.clone(), protections, names });
         kept.retain(|old| !old.names.is_empty());
         kept
     }
@@ -146,7 +151,10 @@ impl Cib {
 
     /// Updates `definitions` after a change of the cluster file or of the removed resources.
     pub(crate) fn update_definitions(&mut self) {
-        if !Arc::ptr_eq(&self.definitions, &self.config) {
+        let protections = &self.durable.overrides.protections;
+        if !protections.is_empty() {
+            self.definitions = Definitions::new(Arc::new(Config::clone(&self.config).with_protections(protections)));
+        } else if !Arc::ptr_eq(&self.definitions, &self.config) {
             self.definitions = Definitions::new(Arc::clone(&self.config));
         }
         // The last file first: an older one may order its resources relative to those that the last one removed.
@@ -155,6 +163,7 @@ impl Cib {
             if !names.is_empty()
                 && let Some(config) = config::parse_stored(&old.text).config
             {
+                let config = config.with_protections(&(&old.protections | protections));
                 self.definitions = Definitions::new(Arc::new(self.definitions.with_removed(&config, &names)));
             }
         }

@@ -9,7 +9,7 @@
 
 use crate::{Cib, NodeStatus, OperationRecord, Status};
 use api::replication::REPLICATION;
-use config::{Config, Renames, ResourceId};
+use config::{Config, Protection, Renames, ResourceId};
 use resource_agents::Operation;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -198,6 +198,8 @@ impl Cib {
             self.durable.redefined = self.durable.redefined.iter().map(|(node, id)| (node.clone(), name(id))).collect();
             let overrides = &mut self.durable.overrides;
             name_keys(&mut overrides.target_roles, &name);
+            let rename = |it: &Protection| it.resource().map_or_else(|| it.clone(), |old| it.with_resource(name(old)));
+            overrides.protections = overrides.protections.iter().map(rename).collect();
             name_keys(&mut overrides.moves, &name);
             name_keys(&mut overrides.bans, &name);
             overrides.passing_moves = overrides.passing_moves.iter().map(name).collect();

@@ -54,7 +54,7 @@ impl Cluster<'_> {
             Some(mode) => *mode == config::NodeMode::Maintenance,
             None => self.config.nodes.get(node).is_some_and(|node| node.maintenance),
         };
-        of_node || self.config.properties.maintenance_mode
+        of_node || self.definitions.properties.maintenance_mode
     }
 
     /// Returns `true` if `on-fail = "ignore"` is set for this operation, directly, by a template or by the operation

@@ -88,16 +88,13 @@ impl Explainer<'_, '_> {
         let (why, remedy) = match (here.meta.unmanaged_reason, maintained) {
             (Some("maintenance-mode"), _) => (
                 "the whole cluster is in maintenance mode (`maintenance-mode`)",
-                Some(self.edit_cluster_file("`maintenance-mode` is false")),
+                Some(Remedy::new("paceline property set maintenance-mode=false".to_owned(), "ends this mode")),
             ),
             (_, Some(&node)) => ("its node is in maintenance mode", Some(self.end_standby(node))),
-            (Some("maintenance"), None) => (
-                "it is in maintenance mode (`maintenance`)",
-                Some(self.edit_cluster_file(&format!("`maintenance` of {base} is false"))),
-            ),
-            (Some("is-managed"), None) => {
-                ("`managed` is false", Some(self.edit_cluster_file(&format!("`managed` of {base} is true"))))
+            (Some("maintenance"), None) => {
+                ("it is in maintenance mode (`maintenance`)", Some(self.manage_resource(resource)))
             }
+            (Some("is-managed"), None) => ("`managed` is false", Some(self.manage_resource(resource))),
             (Some(why), None) => (why, None),
             (None, None) if !self.facts.options.fencing_possible => (
                 "fencing is enabled, but there is no fence device",

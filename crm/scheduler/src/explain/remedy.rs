@@ -58,6 +58,15 @@ impl Explainer<'_, '_> {
         Remedy::new(format!("paceline resource enable {name}"), "lets it run again")
     }
 
+    /// Returns the command that lets the cluster manage a resource again.
+    pub(super) fn manage_resource(&self, resource: ResourceIx) -> Remedy {
+        let name = without_number(&self.facts[resource].base);
+        match self.facts.situation.configuration.unmanaged_part(name) {
+            Some(part) => Remedy::new(format!("paceline resource manage {part}"), "lets the cluster start and stop it"),
+            None => self.edit_cluster_file(&format!("{name} has `managed = true` and `maintenance = false`")),
+        }
+    }
+
     /// Returns the command that applies a changed cluster file. `what` describes the change in a clause.
     pub(super) fn edit_cluster_file(&self, what: &str) -> Remedy {
         Remedy::new(APPLY_COMMAND.to_string(), format!("first edit the file so that {what}"))

@@ -252,10 +252,7 @@ fn check_restart(member: &Member, now: Moment, resource: &ResourceId) -> Result<
     if let Some(node) = nodes.into_iter().find(|node| member.cib().cluster().is_in_maintenance(node)) {
         let message =
             format!("{resource} was not restarted: {node} is in maintenance mode, so its resources are unmanaged");
-        let hint = format!(
-            "to end maintenance mode: paceline node online {node}, or change `maintenance-mode` in \
-         the cluster file"
-        );
+        let hint = format!("to end maintenance mode: {}", crate::summary::end_maintenance(member.cib(), &node));
         return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
     }
     let unmanaged = unmanaged_at(member.cib(), now.wall_ms);

@@ -28,7 +28,11 @@ pub(super) fn avoid_unstable_nodes(input: &mut Situation, cib: &Cib) {
         copies.any(|(on, has)| facts[*on].name == node && role.is_none_or(|role| role == *has))
     };
     let mut bans = Vec::from_iter(best.keys().flat_map(|place| unstable.iter().map(|node| (*place, *node))));
-    bans.retain(|(place, node)| !is_on(*place, node.as_str()));
+    // An operator who moves a resource there has made the choice.
+    let moves = cib.durable.overrides.moves.iter();
+    let moves =
+        Vec::from_iter(moves.filter_map(|(id, to)| Some((facts.top_level(facts.resource_named(id.as_str())?), to))));
+    bans.retain(|(place, node)| !is_on(*place, node.as_str()) && !moves.contains(&(place.0, node)));
     // With the roles swapped, a search finds what a resource depends on.
     let mut needs = dependencies(&facts, &resolve(&facts));
     needs.iter_mut().for_each(|it| std::mem::swap(&mut it.primary, &mut it.dependent));

@@ -470,6 +470,14 @@ fn with_unstable_gamma(rest: &str) -> Cluster {
 }
 
 #[test]
+fn an_operator_can_move_a_service_to_an_unstable_node() {
+    let mut cluster = with_unstable_gamma("");
+    cluster.change("alpha", super::cluster::move_to("web", "gamma"));
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(cluster.place("web").as_deref(), Some("gamma"));
+}
+
+#[test]
 fn an_unstable_node_gets_only_the_services_that_no_other_node_can_run() {
     let (ip, db) = (service("ip"), service("db") + "prefer = { alpha = 50 }\navoid = [\"beta\"]\n");
     for relation in ["with = \"ip\"\n", "[groups.shop]\nmembers = [\"ip\", \"db\"]\n"] {

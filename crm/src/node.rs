@@ -27,7 +27,7 @@ mod report;
 mod requests;
 mod scheduler_request;
 mod shutdown;
-mod unmanaged;
+pub(crate) mod unmanaged;
 
 pub use crate::summary::SummarySource;
 pub use interface::{Effect, Input, InvocationKey, NodeOptions, RemoteEvent};

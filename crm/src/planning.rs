@@ -16,7 +16,6 @@ mod guest;
 mod hold;
 mod instances;
 mod jobs;
-mod later;
 mod notify;
 mod orders;
 mod pause;
@@ -36,7 +35,6 @@ mod validation;
 pub(crate) use call::build_single_call;
 pub(crate) use dependency::{unwanted_services, wants_promotion};
 pub(crate) use instances::{CloneState, Instance, compare_definitions, min_healthy_ms, read_clones};
-pub(crate) use later::append_graph;
 pub(crate) use secret_access::secret_access;
 pub(crate) use settings::{Settings, settings_at, unmanaged_at};
 pub(crate) use ticket::{frozen_at, possibly_frozen, unverified_ticket_risks};
@@ -45,10 +43,8 @@ pub(crate) use validation::needs_validation;
 
 use crate::schedule::{Details, Schedule, TargetPlace, Wait, Waits, configured_name};
 use cib::Cib;
-use config::{NodeId, NodeMode, OperationName, ResourceId, Ticket};
-use later::plan_after_stops;
+use config::{NodeId, NodeMode, ResourceId, Ticket};
 use membership::Quorum;
-use scheduler::check::with_promotion_offered;
 use scheduler::explain::Obstacle;
 use scheduler::facts::Facts;
 use scheduler::reason::{Reason, ResourceEvent};
@@ -83,9 +79,6 @@ pub struct Situation<'a> {
     /// Set while a cluster whose members have all just booted listens for nodes with a newer state. Meanwhile no node
     /// is fenced, and no resources are started.
     pub is_cold_start: bool,
-    /// Set for previews of a cluster file that is not active. Agents of promotable clones that do not run yet are then
-    /// assumed to offer promotion, as they do once they run.
-    pub looks_ahead: bool,
 }
 
 impl Situation<'_> {
@@ -107,9 +100,6 @@ impl Situation<'_> {
             roll_outs: roll_out_progress(self.cib),
         };
         prerequisite::avoid_failed_copies(&mut input, self.cib);
-        if self.looks_ahead {
-            input = with_promotion_offered(&input).0;
-        }
         unstable::avoid_unstable_nodes(&mut input, self.cib);
         input
     }
@@ -148,17 +138,11 @@ fn complete_schedule(
     facts: &Facts<'_>,
     answer: answer::Schedule,
 ) -> Result<Schedule, UnsafePlan> {
-    let orders::AuditedPlan { schedule: mut answer, mut graph, mut waits, refused } =
+    let orders::AuditedPlan { schedule: answer, graph, mut waits, refused } =
         orders::build_graph(situation, facts, answer);
     let refused: Vec<String> = refused.iter().take(MAX_VIOLATIONS).map(ToString::to_string).collect();
     if !refused.is_empty() && answer.is_idle() {
         return Err(UnsafePlan { violations: refused });
-    }
-    if situation.looks_ahead && !situation.cib.durable.removed.is_empty() {
-        let (after, rest) = plan_after_stops(situation, facts, &answer);
-        graph =
-            append_graph(graph, rest, |it| it.name == OperationName::Stop && situation.cib.is_stopping(&it.resource));
-        answer = after;
     }
     add_blocked_starts(&answer, &mut waits);
     let ends = waits.all().filter_map(Wait::pause_end);

@@ -92,6 +92,13 @@ pub struct ActionReport {
 }
 
 impl ActionReport {
+    /// Returns an expected result for which no agent has run.
+    #[must_use]
+    pub fn assumed(resource: ResourceId, name: OperationName, interval: Option<Duration>, outcome: Outcome) -> Self {
+        let (order, reason, lacks_program, elapsed, log) = Default::default();
+        ActionReport { order, resource, name, interval, outcome, expect: outcome, reason, lacks_program, elapsed, log }
+    }
+
     /// Returns the reason if this is the result of a notification that has failed. Its outcome does not show this.
     #[must_use]
     pub fn notification_error(&self) -> Option<&str> {

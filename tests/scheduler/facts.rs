@@ -81,7 +81,6 @@ impl ClusterState {
             wall_ms: self.wall_ms,
             waiting_for_nodes: self.waiting,
             is_cold_start: false,
-            looks_ahead: false,
         }
     }
 

@@ -13,7 +13,7 @@ use crate::mutation::Mutation;
 use crate::operators::{RequestKind, node_id};
 use crate::trace::note;
 use crate::world::World;
-use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
+use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::summary::ClusterActivity;
 use api::{OverrideEdit, TicketEdit};
 use cluster_files::{Action, Agent, Broken, Call, Instance, Mode, Observation, Progress, Site, Step, TICKET, Trial};
@@ -106,19 +106,19 @@ enum StepPart {
 }
 
 fn preview_of(request: &ControlRequest) -> Option<ControlRequest> {
-    let command = match request.clone() {
-        ControlRequest::Apply { text, .. } => return Some(ControlRequest::Plan { text }),
-        ControlRequest::Override { edit } => PreviewCommand::Override(edit),
-        ControlRequest::Restart { resource } => PreviewCommand::Restart(resource),
-        ControlRequest::Cleanup { resource, node } => PreviewCommand::Cleanup { resource, node },
-        _ => return None,
-    };
-    Some(ControlRequest::Preview { command })
+    use ControlRequest::{Apply, Cleanup, Override, Restart};
+    match request {
+        Apply { text, .. } => Some(ControlRequest::Plan { text: text.clone() }),
+        Override { .. } | Restart { .. } | Cleanup { .. } => Some(request.clone().into_dry_run()),
+        _ => None,
+    }
 }
 
 fn can_be_refused(part: Option<&StepPart>) -> bool {
-    use ControlRequest::{Override, Restart};
-    matches!(part, Some(StepPart::Request(Restart { .. } | Override { edit: OverrideEdit::MoveOnce { .. } })))
+    use ControlRequest::{DryRun, Override, Restart};
+    let Some(StepPart::Request(request)) = part else { return false };
+    let request = if let DryRun { of } = request { of } else { request };
+    matches!(request, Restart { .. } | Override { edit: OverrideEdit::MoveOnce { .. } })
 }
 
 fn site(nodes: &[&str]) -> Site {

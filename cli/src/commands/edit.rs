@@ -12,7 +12,7 @@ use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
 use crate::cluster_file::{ClusterFile, replace_file};
 use crate::installed::AgentCheck;
 use api::OverrideEdit;
-use api::control::{ControlRequest, ControlResponse, Interruption, OutageKind, PreviewCommand, Refusal};
+use api::control::{ControlRequest, ControlResponse, Interruption, OutageKind, Refusal};
 use client::{CHANGE_TIMEOUT, ChangeResult, Client, Failure};
 use config::{Config, Protection, Severity};
 use config_edit::{EditError, Editor, FileChange};
@@ -275,12 +275,12 @@ impl EditRequest<'_> {
         let config = Some(config);
         let named = self.named_resources([&config, &None]);
         let send = |client: &mut Client, edit: OverrideEdit, wait: bool| {
-            let (done, request) = (edit.to_string(), ControlRequest::Override { edit: edit.clone() });
+            let (done, request) = (edit.to_string(), ControlRequest::Override { edit });
             if self.how.run.dry_run {
                 return super::outage::show_preview(client, &request, context);
             }
             let yes = self.how.run.yes;
-            let preview = super::outage::confirm_command(client, PreviewCommand::Override(edit), yes, context)?;
+            let preview = super::outage::confirm_command(client, &request, yes, context)?;
             super::outage::report_outages(&preview.outages, context);
             let stops_others = super::outage::confirm_others(client, &preview, |it| named.contains(it), yes)?;
             let expected =

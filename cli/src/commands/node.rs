@@ -6,7 +6,7 @@ use super::run_options::RunOptions;
 use super::settle::ExpectedResult;
 use super::{Context, attribute, outage};
 use api::OverrideEdit;
-use api::control::{ControlRequest, PreviewCommand};
+use api::control::ControlRequest;
 use client::{Failure, online_mode};
 use config::{NodeId, NodeMode};
 use config_edit::FileChange;
@@ -106,20 +106,14 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
         _ => ExpectedResult::Well,
     };
     let done = format!("node {node} {done}");
-    let edit = OverrideEdit::Node { node, mode };
+    let request = ControlRequest::Override { edit: OverrideEdit::Node { node, mode } };
     let mut client = context.connect()?;
     if args.how.dry_run {
-        return outage::show_preview(&mut client, &ControlRequest::Override { edit }, context);
+        return outage::show_preview(&mut client, &request, context);
     }
-    let intent = PreviewCommand::Override(edit.clone());
-    let preview = outage::confirm_command(&mut client, intent, args.how.yes, context)?;
+    let preview = outage::confirm_command(&mut client, &request, args.how.yes, context)?;
     if mode == Some(NodeMode::Standby) {
         outage::report_outages(&preview.outages, context);
     }
-    context.request_change_with(
-        &mut client,
-        &ControlRequest::Override { edit },
-        &done,
-        args.how.wait.then_some(expected),
-    )
+    context.request_change_with(&mut client, &request, &done, args.how.wait.then_some(expected))
 }

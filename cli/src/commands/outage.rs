@@ -2,22 +2,13 @@
 
 use super::Context;
 use super::question::Subject;
-use api::control::{ControlRequest, ControlResponse, Outage, OutageKind, PlannedAction, Preview, PreviewCommand};
-use api::summary::{NodeCondition, NodeSummary};
-use client::{Client, Failure, REPLY_TIMEOUT, is_disabled_in_file, request_dry_run};
+use api::control::{ControlRequest, Outage, OutageKind, PlannedAction, Preview};
+use client::{Client, Failure, is_disabled_in_file, request_dry_run};
 use config::written::Resource;
-use config::{Config, NodeId, ResourceId};
+use config::{Config, ResourceId};
 use screens::render;
 use screens::render::text::wrap;
 use std::collections::BTreeSet;
-
-/// Returns the effects that a command would have.
-pub(super) fn request_preview(client: &mut Client, intent: PreviewCommand) -> Result<Preview, Failure> {
-    match client.request(&ControlRequest::Preview { command: intent }, REPLY_TIMEOUT)? {
-        ControlResponse::Preview(preview) => Ok(preview),
-        other => Err(Failure::unexpected(&other)),
-    }
-}
 
 /// Reports the resources that a command interrupts in addition to `named`.
 pub(super) fn report_others(preview: &Preview, is_restart: bool, named: &[String], context: &Context<'_>) {
@@ -44,18 +35,18 @@ pub(super) fn report_others(preview: &Preview, is_restart: bool, named: &[String
 /// blocks no operator who has said `yes`.
 pub(super) fn confirm_command(
     client: &mut Client,
-    intent: PreviewCommand,
+    request: &ControlRequest,
     yes: bool,
     context: &Context<'_>,
 ) -> Result<Preview, Failure> {
-    let preview = request_preview(client, intent.clone()).or_else(|_| {
+    let preview = request_dry_run(client, request).or_else(|_| {
         if yes {
             return Ok(Preview::default());
         }
         if client.request_status()?.dc.is_none() {
             super::settle::request_status_once_joined(client)?;
         }
-        request_preview(client, intent)
+        request_dry_run(client, request)
     })?;
     confirm_preview(client, &preview, yes, context)?;
     Ok(preview)
@@ -69,7 +60,8 @@ pub(super) fn confirm_preview(
     context: &Context<'_>,
 ) -> Result<(), Failure> {
     confirm_harm(client, preview, yes, context)?;
-    if yes { Ok(()) } else { confirm_fencings(client, &preview.actions) }
+    let fencings = Vec::from_iter(preview.actions.iter().filter(|it| it.fences.is_some() && !it.anyway));
+    if yes { Ok(()) } else { confirm_actions(client, "This switches off nodes", &fencings) }
 }
 
 /// Fails unless the user accepts the harm that waiting would avoid. With `yes`, it is only reported.
@@ -88,28 +80,6 @@ pub(super) fn confirm_harm(
     let lines: String = harm.iter().map(|harm| wrap("  ", harm)).collect();
     Subject::of_daemon(client)?
         .confirm(&format!("This causes harm that waiting would avoid:\n{lines}"), "nothing was changed")
-}
-
-/// Fails unless the user confirms the fencings that a command would cause. Those that are under way do not count.
-fn confirm_fencings(client: &mut Client, actions: &[PlannedAction]) -> Result<(), Failure> {
-    let mut fencings: Vec<&PlannedAction> = actions.iter().filter(|action| action.fences.is_some()).collect();
-    if !fencings.is_empty() {
-        let summary = super::settle::request_status_once_joined(client)?;
-        // If no node leaves, this is the plan without the command.
-        let planned = request_preview(client, PreviewCommand::Leave(BTreeSet::new()))?.actions;
-        let is_spared = |node: &NodeSummary| match node.state {
-            NodeCondition::Unclean | NodeCondition::Offline => {
-                planned.iter().all(|action| action.fences.as_ref() != Some(&node.name))
-            }
-            state => state.is_member(),
-        };
-        let is_new = |node: &NodeId| {
-            summary.nodes.iter().any(|it| it.name == *node && is_spared(it))
-                && summary.fencing.iter().all(|it| it.node != *node)
-        };
-        fencings.retain(|action| action.fences.as_ref().is_some_and(is_new));
-    }
-    confirm_actions(client, "This switches off nodes", &fencings)
 }
 
 /// Fails unless the user confirms the interruptions that are not `accepted`, or has said `yes`. Returns `true` if there

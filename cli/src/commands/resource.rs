@@ -8,7 +8,7 @@ use super::edit::{EditOptions, edit_config};
 use super::run_options::{RunOptions, always_waits, never_asks};
 use super::settle::ExpectedResult;
 use super::{Context, outage};
-use api::control::{CallReport, ControlRequest, ControlResponse, PreviewCommand};
+use api::control::{CallReport, ControlRequest, ControlResponse};
 use api::summary::{ResourceSummary, Summary};
 use api::{OverrideEdit, ResourceList, join_names};
 use client::{Client, Failure, enabling_role, request_dry_run};
@@ -184,16 +184,11 @@ impl RunOptions {
         if self.dry_run {
             return outage::show_preview(client, request, context);
         }
-        let intent = match request {
-            ControlRequest::Override { edit } => Some(PreviewCommand::Override(edit.clone())),
-            ControlRequest::Restart { resource } => Some(PreviewCommand::Restart(resource.clone())),
-            _ => None,
-        };
-        if let Some(intent) = intent {
-            let preview = outage::confirm_command(client, intent.clone(), self.yes, context)?;
+        if matches!(request, ControlRequest::Override { .. } | ControlRequest::Restart { .. }) {
+            let preview = outage::confirm_command(client, request, self.yes, context)?;
             let named = requested_names(request, client);
             // Few people expect that the later members of a group stop with a disabled one.
-            if let PreviewCommand::Override(OverrideEdit::TargetRoles(roles)) = &intent {
+            if let ControlRequest::Override { edit: OverrideEdit::TargetRoles(roles) } = request {
                 let config = client.request_config()?;
                 let disabled = roles.iter().filter(|(_, role)| **role == Some(TargetRole::Stopped));
                 let groups: Vec<_> = disabled.filter_map(|(name, _)| config.group_of(name)).collect();
@@ -202,7 +197,7 @@ impl RunOptions {
                 };
                 outage::confirm_others(client, &preview, is_accepted, self.yes)?;
             }
-            outage::report_others(&preview, matches!(intent, PreviewCommand::Restart(_)), &named, context);
+            outage::report_others(&preview, matches!(request, ControlRequest::Restart { .. }), &named, context);
         }
         context.request_change_with(client, request, done, self.wait.then_some(expected))
     }

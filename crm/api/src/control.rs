@@ -752,37 +752,12 @@ pub enum Refusal {
     Forbidden,
 }
 
-/// Command that an operator can preview.
+/// Command whose preview is not the dry run of one request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum PreviewCommand {
-    /// Change of an override; see [`ControlRequest::Override`].
-    Override(OverrideEdit),
-    /// Restart of a resource; see [`ControlRequest::Restart`].
-    Restart(ResourceList),
-    /// Clean departure of these nodes; see [`ControlRequest::Leave`].
-    Leave(BTreeSet<NodeId>),
-    /// Fencing of a node; see [`ControlRequest::Fence`].
-    Fence {
-        /// Node to fence.
-        node: NodeId,
-        /// Purpose of the fencing.
-        #[serde(default)]
-        purpose: FencingPurpose,
-    },
     /// Reboot of a node, with the services that the cluster is about to start there.
     Reboot(NodeId),
-    /// End of the reboots; see [`RebootAction::Cancel`].
-    CancelReboots,
-    /// Confirmation that a node is off; see [`ControlRequest::ConfirmFenced`].
-    ConfirmFenced(NodeId),
-    /// Cleanup of failures; see [`ControlRequest::Cleanup`].
-    Cleanup {
-        /// Name of the resource; `None` for all.
-        resource: Option<ResourceId>,
-        /// Name of the node; `None` for all.
-        node: Option<NodeId>,
-    },
     /// Search for moves that improve the placement. To make them, send `moves` of the preview as the override
     /// `Rebalance`.
     Rebalance,
@@ -908,7 +883,7 @@ impl Preview {
 }
 
 /// Planned action, as text.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PlannedAction {
     /// Description, such as "start web on beta".
     pub what: String,

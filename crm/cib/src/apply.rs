@@ -193,7 +193,7 @@ impl Nodes {
     }
 
     /// Records that a node leaves the cluster.
-    pub fn mark_leaving(&mut self, node: &NodeId) -> Option<ChangeNews> {
+    pub(crate) fn mark_leaving(&mut self, node: &NodeId) -> Option<ChangeNews> {
         self.online_incarnation(node)?;
         let status = self.get_mut(node)?;
         if std::mem::replace(&mut status.leaving, true) {
@@ -485,7 +485,7 @@ impl Cib {
     }
 
     /// Marks nodes that are new in the cluster file as offline: they run nothing, so they need not be fenced.
-    pub(crate) fn prepare_added_nodes(&mut self, before: &Config) {
+    fn prepare_added_nodes(&mut self, before: &Config) {
         for node in self.config.nodes.keys().filter(|node| !before.nodes.contains_key(*node)) {
             self.status.nodes.entry(node.clone()).or_default().state = NodeState::Offline;
         }
@@ -576,7 +576,8 @@ impl Cib {
         context: ViewContext,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         resources.names().iter().try_for_each(|it| self.check_restart(it, context))?;
-        resources.names().iter().for_each(|it| self.mark_for_restart(it));
+        let primitives = resources.names().iter().flat_map(|it| self.definitions.primitives(it));
+        self.status.restarts.extend(primitives.map(|it| (it, self.status.calls + 1)));
         Ok(resources.names().first().map(|_| ChangeNews::Restart(resources.clone())))
     }
 
@@ -590,13 +591,6 @@ impl Cib {
             return Err(RefusedChange::new(Refusal::Unavailable, message, Some("run: paceline wait; then try again")));
         }
         Ok(())
-    }
-
-    /// Requests a restart of the instances of a resource that are running now.
-    pub fn mark_for_restart(&mut self, resource: &ResourceId) {
-        for primitive in self.definitions.primitives(resource) {
-            self.status.restarts.insert(primitive, self.status.calls + 1);
-        }
     }
 }
 

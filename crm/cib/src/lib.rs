@@ -286,24 +286,6 @@ impl Cib {
         Ok(cib)
     }
 
-    /// Returns a copy in which another cluster file is active, to plan what the file would change.
-    #[must_use]
-    pub fn with_config(&self, text: String, config: Arc<Config>) -> Cib {
-        let mut copy = self.clone();
-        let (_, renames) = copy.replace_config(text, config);
-        copy.sync_nodes();
-        copy.drop_orphaned_overrides();
-        copy.prepare_added_nodes(&self.config);
-        copy.follow_command(&self.cluster().unmanaged_services(|_| true), &renames);
-        copy.drop_old_failures(&self.cluster().old_reactions());
-        // Metadata of new agents is read only after the file becomes active, so planning continues without it.
-        while let Some(agent) = copy.fencing().unread_fence_agent().map(str::to_owned) {
-            copy.status.fencing.agents.insert(agent, None);
-        }
-        copy.status.advice.skip_unread(&copy.definitions);
-        copy
-    }
-
     /// Returns the operation history of a resource on a node, if any.
     #[must_use]
     pub fn history(&self, node: &NodeId, resource: &ResourceId) -> Option<&History> {

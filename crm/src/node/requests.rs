@@ -84,7 +84,7 @@ impl Node {
             ControlRequest::Apply { text, base, force: true } => changes::apply(member, now, client, text, base),
             ControlRequest::ApplyOffline { .. } => Err(offline_refusal()),
             ControlRequest::Preview { command } => {
-                member.request_for_client(now, client, RequestSubject::Intent(command))
+                member.request_for_client(now, client, RequestSubject::Command(command))
             }
             ControlRequest::Override { edit } => changes::apply_override(member, now, client, edit),
             ControlRequest::SetAttribute { attribute } => changes::set_attribute(member, now, client, attribute, false),

@@ -4,7 +4,7 @@
 
 use crate::planning::Situation;
 use crate::planning::roll_out::{Pace, plan_with_steps};
-use crate::preview::command::{check_reboot, preview_change, preview_intent};
+use crate::preview::command::{check_reboot, preview_changes, preview_command};
 use crate::preview::rebalance::end_move;
 use crate::preview::what_if::{
     add_reasons, check_move, completed_move, plan_for, refusal_response, schedule_with_reasons, unsafe_refusal,
@@ -13,7 +13,7 @@ use crate::schedule::Schedule;
 use crate::shell::ClientId;
 use api::control::{ControlResponse, PreviewCommand, Refusal};
 use api::{OverrideEdit, Reboots, RefusedChange};
-use cib::{ChangeOrigin, Cib, CibChange, ProposedFile};
+use cib::{Cib, CibChange, ProposedFile};
 use config::{NodeId, ResourceId};
 use membership::Quorum;
 use resource_agents::OrderId;
@@ -97,9 +97,9 @@ pub(crate) enum RequestSubject {
     /// Consequences of applying this cluster file.
     File(String),
     /// Consequences of this command.
-    Intent(PreviewCommand),
-    /// Consequences of this change in the view with this ring number, or its refusal.
-    Change { change: Box<CibChange>, origin: ChangeOrigin, view: u64 },
+    Command(PreviewCommand),
+    /// Consequences of these changes in the view with this ring number, or their refusal.
+    Changes(Vec<CibChange>, u64),
     /// Search for a temporary move that is complete (`paceline resource move` without `--keep`, or `rebalance`).
     EndedMove,
     /// Check of a move. If it is possible, it is submitted.
@@ -235,7 +235,6 @@ impl SchedulerRequest {
             wall_ms: self.wall_ms,
             waiting_for_nodes: self.waiting_for_nodes,
             is_cold_start: self.is_cold_start,
-            looks_ahead: false,
         }
     }
 
@@ -255,15 +254,15 @@ impl SchedulerRequest {
                 ResultContent::Schedule(Ok(add_reasons(&situation, Schedule::clone(&schedule))))
             }
             RequestSubject::File(text) => ResultContent::Response(match ProposedFile::parse(&text) {
-                Ok(parsed) => plan_for(&situation, file.insert(parsed)),
+                Ok(parsed) => plan_for(&situation, file.insert(parsed)).unwrap_or_else(refusal_response),
                 Err(problems) => ControlResponse::Invalid { problems },
             }),
-            RequestSubject::Intent(intent) => {
-                let preview = preview_intent(&situation, &intent).map(ControlResponse::Preview);
+            RequestSubject::Command(command) => {
+                let preview = preview_command(&situation, &command).map(ControlResponse::Preview);
                 ResultContent::Response(preview.unwrap_or_else(refusal_response))
             }
-            RequestSubject::Change { change, origin, view } => {
-                let preview = preview_change(&situation, &change, &origin, view).map(ControlResponse::Preview);
+            RequestSubject::Changes(changes, view) => {
+                let preview = preview_changes(&situation, &changes, view).map(ControlResponse::Preview);
                 ResultContent::Response(preview.unwrap_or_else(refusal_response))
             }
             RequestSubject::EndedMove => {

@@ -7,7 +7,7 @@ use config::{Discovery, NodeId, ResourceId};
 use std::collections::BTreeSet;
 
 /// Returns the change that the CIB needs before a plan for this situation.
-pub(super) fn changed_rules(situation: &Situation<'_>) -> Option<UnmanagedByRules> {
+pub(crate) fn changed_rules(situation: &Situation<'_>) -> Option<UnmanagedByRules> {
     let Situation { cib, wall_ms, .. } = *situation;
     let mut now = UnmanagedByRules { unprobed: prevented_probes(situation), ..UnmanagedByRules::default() };
     let managed = Vec::from_iter(cib.config.nodes.keys().filter(|it| !cib.cluster().is_in_maintenance(it)));

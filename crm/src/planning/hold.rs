@@ -28,16 +28,7 @@ pub(super) fn find_held_actions<'k>(
     let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
     let last_known = with_last_failures(facts, situation.cib);
     let failed = failed_prerequisites(&last_known);
-    let waits_for_operator = |kind| {
-        waits_for_confirmation(situation, kind)
-            .or_else(|| waits_for_role(situation, kind, kinds))
-            .or_else(|| waits_for_prerequisite(&failed, kind))
-    };
     let reason = |at: usize, kind| {
-        // Previews include actions that wait for other reasons: they are consequences of the change, too.
-        if situation.looks_ahead {
-            return waits_for_members(situation, kind).or_else(|| waits_for_operator(kind));
-        }
         let probe = || {
             let started = Some(&actions[at]).filter(|it| it.calls_agent(OperationName::Start));
             let probe = awaited_probe(&probes, kind).or_else(|| restarts.get(started?.resource.as_ref()?).copied())?;
@@ -55,7 +46,9 @@ pub(super) fn find_held_actions<'k>(
             .or_else(probe)
             .or_else(|| takeovers.waits_for_stop(kind))
             .or_else(|| waits_for_secret(situation.cib, performed(kind)?))
-            .or_else(|| waits_for_operator(kind))
+            .or_else(|| waits_for_confirmation(situation.cib, kind))
+            .or_else(|| waits_for_role(situation, kind, kinds))
+            .or_else(|| waits_for_prerequisite(&failed, kind))
             .or_else(|| pause::waits_for_pause(situation, facts, actions, kinds, (at, performed(kind)?)))
             .or_else(|| pending.get(&at).cloned().map(|(name, resource, node)| Wait::Pending(name, resource, node)))
     };
@@ -195,7 +188,7 @@ pub(super) fn waits_for_secret(cib: &Cib, operation: &Operation) -> Option<Wait>
 }
 
 /// Returns a reason to wait if the action starts or promotes a service that may have been started by hand.
-fn waits_for_confirmation(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) -> Option<Wait> {
+fn waits_for_confirmation(cib: &Cib, kind: &ActionKind) -> Option<Wait> {
     let Operation { resource: id, name: operation, node, .. } = performed(kind)?;
     cib.awaited_confirmation(id, *operation, node)
         .map(|node| Wait::Confirmation(id.base_name().to_owned(), node.clone()))

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Adds the actions that wait for jobs to `held`. Returns these jobs, with the numbers of their runs.
 pub(super) fn hold_for_jobs(
-    Situation { cib, quorum, looks_ahead, .. }: &Situation<'_>,
+    Situation { cib, quorum, .. }: &Situation<'_>,
     facts: &Facts<'_>,
     actions: &[ScheduledAction],
     kinds: &[Result<ActionKind, String>],
@@ -34,7 +34,7 @@ pub(super) fn hold_for_jobs(
             waiting.insert(at);
         }
     }
-    if jobs.is_empty() || *looks_ahead || !quorum.quorate {
+    if jobs.is_empty() || !quorum.quorate {
         return BTreeMap::new();
     }
     add_consequences(facts, actions, &mut waiting);

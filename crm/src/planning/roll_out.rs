@@ -479,11 +479,11 @@ impl Step<'_> {
         })
     }
 
-    /// Returns the plan for another state of this roll-out, with the actions that would wait for jobs.
+    /// Returns the plan for another state of this roll-out.
     fn try_state(&self, state: &RollOut) -> Option<Schedule> {
         let mut cib = self.situation.cib.clone();
         cib.durable.roll_outs.insert(self.name.clone(), state.clone());
-        super::schedule(&Situation { cib: &cib, looks_ahead: true, ..*self.situation }).ok()
+        super::schedule(&Situation { cib: &cib, ..*self.situation }).ok()
     }
 
     /// Drops the bans for which a resource would stop, or lose its promoted role: a short outage is better.
@@ -516,8 +516,11 @@ impl Step<'_> {
         let Some(plan) = related.first().filter(|_| self.pace == Pace::Real).and_then(|_| self.try_state(&last)) else {
             return next;
         };
-        let jobs = &related & &ended_jobs(cib, &plan).into_keys().collect();
-        let stopped = operations(&plan).filter(|it| cib::ends_jobs(it.name)).map(|it| &it.resource);
+        // The stop that ends a job is among the actions that wait.
+        let held = || plan.waits.resources().filter(|it| plan.waits.holds(it));
+        let running = affected_jobs(cib, held()).into_iter().filter(|job| cib.jobs().current_run(job).is_some());
+        let jobs = &related & &ended_jobs(cib, &plan).into_keys().chain(running).collect();
+        let stopped = operations(&plan).filter(|it| cib::ends_jobs(it.name)).map(|it| &it.resource).chain(held());
         match jobs.first().cloned() {
             Some(job) => RollOut { obstacle: Some(Obstacle::Job(job)), jobs: &jobs | &now.jobs, ..now.clone() },
             None => RollOut { jobs: &related & &affected_jobs(cib, stopped), ..next },

@@ -12,9 +12,9 @@ use scheduler::reason::Reason;
 use scheduler::schedule::ScheduledAction;
 use std::collections::BTreeSet;
 
-/// Adds the actions that wait for first probes to `held`, except in previews. Returns the resources of these probes.
+/// Adds the actions that wait for first probes to `held`. Returns the resources of these probes.
 pub(super) fn hold_for_first_probes(
-    Situation { cib, quorum, looks_ahead, .. }: &Situation<'_>,
+    Situation { cib, quorum, .. }: &Situation<'_>,
     facts: &Facts<'_>,
     actions: &[ScheduledAction],
     kinds: &[Result<ActionKind, String>],
@@ -67,8 +67,6 @@ pub(super) fn hold_for_first_probes(
         return BTreeSet::new();
     }
     drop(probes);
-    if !looks_ahead {
-        *held = waiting;
-    }
+    *held = waiting;
     names.into_iter().filter_map(configured_name).collect()
 }

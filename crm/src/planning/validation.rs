@@ -7,6 +7,7 @@
 use super::call::CallBuilder;
 use super::dependency::{dependencies, reachable};
 use super::{Situation, placement};
+use crate::preview::trial::Trial;
 use api::{HostReport, join_names};
 use cib::Cib;
 use config::written::{AttributeSet, Resource};
@@ -14,7 +15,6 @@ use config::{AgentRef, Config, NodeId, OperationName, ResourceId};
 use membership::Quorum;
 use resource_agents::Operation;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 /// Agent of a primitive, and the parameters of its clone, its group and itself.
 type Definition<'c> = (&'c AgentRef, Vec<&'c AttributeSet>);
@@ -65,22 +65,23 @@ impl Validation {
         report: &mut HostReport,
         validate: impl FnOnce(&[Operation], &mut HostReport) -> Vec<(ResourceId, String)>,
     ) {
-        // This member refuses a file that it cannot read when it is applied.
-        let Some(config) = config::parse_stored(&self.text).config.map(Arc::new) else { return };
-        let changed: BTreeMap<_, _> = redefined(&config, &self.cib.config).into_iter().collect();
-        let cib = self.cib.with_config(self.text, Arc::clone(&config));
-        let situation = Situation {
-            cib: &cib,
+        let real = Situation {
+            cib: &self.cib,
             members: &self.members,
             dc: None,
             quorum: &self.quorum,
             wall_ms: self.wall_ms,
             waiting_for_nodes: false,
             is_cold_start: false,
-            looks_ahead: true,
         };
+        let mut trial = Trial::new(&real);
+        // The real change reports the refusal.
+        let Ok(()) = trial.apply_file(self.text, None) else { return };
+        let (situation, cib, config) = (trial.situation(), &trial.cib, &trial.cib.config);
+        let changed: BTreeMap<_, _> = redefined(config, &self.cib.config).into_iter().collect();
+        let (mut input, _) = scheduler::check::with_promotion_offered(&situation.for_scheduler());
         // In a roll-out, running instances would have their old parameters.
-        let input = scheduler::situation::Situation { roll_outs: Default::default(), ..situation.for_scheduler() };
+        input.roll_outs.clear();
         let facts = scheduler::facts::read(&input);
         let name_of = |at: scheduler::index::ResourceIx| {
             config.resources.get_key_value(facts[at].base.split(':').next()?).map(|(name, _)| name)

@@ -5,7 +5,7 @@ use super::interruption::{action_dependencies, interruptions};
 use crate::event_text;
 use crate::planning::effects::{ended_jobs, operations};
 use crate::planning::{self, Situation};
-use crate::schedule::{ActionKind, Schedule, Wait, configured_name, performed};
+use crate::schedule::{ActionKind, Schedule, configured_name, performed};
 use crate::summary::{fixed_clone_max, is_disabled, is_managed};
 use api::control::{Outage, OutageKind, PlannedAction, PlannedCall, Preview};
 use cib::{Activity, Cib};
@@ -40,8 +40,6 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
     let unmanaged = now.cib.cluster().unmanaged_services(|_| true).into_iter();
     let later = after.cib.cluster();
     let released = unmanaged.filter(|(node, id)| later.is_managed(node, id) && !later.is_unmanaged(node, id));
-    let first_probes =
-        schedule.waits.all().filter_map(|it| if let Wait::FirstProbe(name) = it { Some(name.clone()) } else { None });
     Preview {
         outages: outages(now.cib, after, schedule, &leaving),
         // Without quorum, nothing shows when they end.
@@ -49,7 +47,6 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
         jobs,
         loses_quorum,
         unmonitored: released.filter_map(|(_, id)| configured_name(id.as_str())).collect(),
-        unprobed: first_probes.collect(),
         unknown: schedule
             .waits
             .causes()
@@ -154,9 +151,9 @@ fn interrupted_resource(kind: &ActionKind) -> Option<ResourceId> {
 /// Instances of a primitive, and what a plan does to them.
 #[derive(Default)]
 struct Instances<'a> {
-    /// Node of each running instance.
+    /// Node of each instance that runs or is starting.
     running: Vec<&'a NodeId>,
-    /// Node of each stop.
+    /// Node of each planned or pending stop.
     stops: Vec<&'a NodeId>,
     starts: usize,
     is_demoted: bool,
@@ -171,13 +168,14 @@ pub(super) fn is_newly_fenced(now: &Cib, after: &Cib, node: &NodeId) -> bool {
 fn count_instances<'a>(now: &'a Cib, after: &Cib, schedule: &'a Schedule) -> BTreeMap<&'a str, Instances<'a>> {
     let mut all: BTreeMap<&str, Instances<'_>> = BTreeMap::new();
     for (node, status) in now.status.nodes.online() {
-        let running = status.resources.iter().filter(|(_, history)| history.activity() == Activity::Active);
+        let running = status.resources.iter().filter(|(_, it)| it.activity() == Activity::Active || it.is_starting());
         let is_fenced = is_newly_fenced(now, after, node);
         for (id, history) in running {
+            let is_pending = |name| history.pending.values().any(|it| it.key.name == name);
             let instances = all.entry(id.base_name()).or_default();
             instances.running.push(node);
-            instances.stops.extend(is_fenced.then_some(node));
-            instances.is_demoted |= is_fenced && history.is_promoted();
+            instances.stops.extend((is_fenced || is_pending(OperationName::Stop)).then_some(node));
+            instances.is_demoted |= is_fenced && history.is_promoted() || is_pending(OperationName::Demote);
         }
     }
     for operation in operations(schedule) {

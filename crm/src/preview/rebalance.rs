@@ -2,10 +2,11 @@
 //! one after the other. Each move passes the same trial for the preview, and again before it begins.
 
 use super::disruption::{preview, too_few};
-use super::forecast::assume_done;
+use super::forecast::append_graph;
+use super::trial::Trial;
 use super::what_if::run_scheduler;
 use crate::planning::effects::{ended_jobs, loses_places, operations};
-use crate::planning::{self, Situation, append_graph};
+use crate::planning::{self, Situation};
 use crate::schedule::{Graph, Schedule, Wait, configured_name};
 use api::control::{Preview, Refusal};
 use api::{MAX_MOVES, OverrideEdit, RefusedChange};
@@ -56,7 +57,8 @@ pub(super) fn preview_moves(situation: &Situation<'_>) -> Result<Preview, Refuse
             if let Ok((actions, after)) = rest.try_move(situation, &next)
                 && after.rate(situation, |it| it.imbalance()) < before
             {
-                (graph, rest) = (append_graph(graph, actions, |it| it.name != OperationName::Notify), after);
+                append_graph(&mut graph, actions);
+                rest = after;
                 moves.push(next);
                 continue 'search;
             }
@@ -151,13 +153,14 @@ impl Rest {
         cib.durable.overrides.rebalance = vec![next.clone()];
         let plan = run_scheduler(&Situation { cib: &cib, ..*situation }).map_err(|it| it.message)?;
         self.find_harm(situation, &plan).map_or(Ok(()), Err)?;
-        assume_done(&mut cib, &plan.graph, situation.wall_ms);
+        let mut trial = Trial::new(&Situation { cib: &cib, ..*situation });
+        let (actions, mut cib) = (trial.run(&plan.graph), trial.cib);
         if runs_at_ends(&self.cib, next) != [true, false] || runs_at_ends(&cib, next) != [false, true] {
             return Err(format!("it does not run on {}, or cannot run on {}", next.from, next.to));
         }
         cib.durable.overrides.rebalance.clear();
         let after = Rest::new(situation, cib).map_err(|_| "the cluster would not keep it there")?;
-        Ok((Arc::unwrap_or_clone(plan.graph), after))
+        Ok((actions, after))
     }
 
     fn find_harm(&self, situation: &Situation<'_>, plan: &Schedule) -> Option<String> {

@@ -1,6 +1,7 @@
 //! Previews: plans for a copy of the CIB. They change nothing, and any member can make them.
 
-use super::forecast::{assume_scores, assume_started, preview_to_end};
+use super::forecast::{Forecast, subtract_baseline};
+use super::trial::{Trial, assume_scores, has_primary};
 use crate::host_check::HostNeeds;
 use crate::planning::effects::operations;
 use crate::planning::roll_out::{Pace, is_on, plan_with_steps};
@@ -9,12 +10,11 @@ use crate::schedule::{MisplacedResource, Schedule, TargetPlace, format_reasons};
 use crate::summary::{is_managed, misplaced_resources};
 use api::control::{ControlResponse, PlannedAction, Refusal};
 use api::{OverrideEdit, RefusedChange, join_names};
-use cib::{Cib, NodeState, ProposedFile};
+use cib::{Cib, CibChange, NodeState, ProposedFile};
 use config::{NodeId, NodeMode, OperationName, ResourceId};
 use membership::Incarnation;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 /// Returns the schedule, with the reasons why resources run nowhere or stay where they should not be.
 pub(crate) fn schedule_with_reasons(situation: &Situation<'_>) -> Result<Schedule, RefusedChange> {
@@ -77,27 +77,22 @@ fn unpromoted_clones(cib: &Cib, schedule: &Schedule) -> Vec<ResourceId> {
 }
 
 /// Returns the differences and actions that a new cluster file would cause.
-pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> ControlResponse {
+pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Result<ControlResponse, RefusedChange> {
     let config = &file.config;
     let now = situation.cib;
-    if let Err(refused) = now.check_new_config(config) {
-        return refusal_response(refused);
-    }
     let mut differences = config::diff(&now.config, config);
-    let mut cib = now.with_config(file.text.clone(), Arc::clone(config));
-    assume_started(&mut cib, situation.wall_ms);
-    for name in unmanaged_at(&cib, situation.wall_ms).iter().filter(|name| cib.is_stopping(name)) {
+    let mut trial = Trial::new(situation);
+    trial.apply_file(file.text.clone(), Some(file))?;
+    let cib = &trial.cib;
+    for name in unmanaged_at(cib, situation.wall_ms).iter().filter(|name| cib.is_stopping(name)) {
         let nodes = cib.status.nodes.active_nodes(name);
         if !nodes.is_empty() {
             let nodes = join_names(&nodes);
             differences.push(format!("{name} is unmanaged: it keeps running on {nodes}, outside the cluster"));
         }
     }
-    let after = Situation { cib: &cib, looks_ahead: true, ..*situation };
-    let schedule = match schedule_with_reasons(&after) {
-        Ok(schedule) => schedule,
-        Err(refused) => return refusal_response(refused),
-    };
+    let (forecast, schedule) = Forecast::begin(&trial)?;
+    let schedule = add_reasons(&forecast.trial.situation(), schedule);
     for (old, new) in now.renamed_by(config) {
         let text = config::describe_rename(old.as_str(), new.as_str());
         let is_running =
@@ -113,21 +108,24 @@ pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
     let stopped = stopped.map(|name| PlannedAction {
         what: format!("{name} runs nowhere"),
         why: format_reasons(&schedule, name),
-        call: None,
-        anyway: false,
-        interrupts: None,
-        fences: None,
-        after: None,
+        ..PlannedAction::default()
     });
-    ControlResponse::Plan {
+    Ok(ControlResponse::Plan {
         base: now.durable.base(),
         differences,
         stopped: stopped.collect(),
-        preview: preview_to_end(situation, &after, &schedule),
+        preview: subtract_baseline(forecast.finish(&trial, &schedule)?, situation),
         warnings: file.warnings.clone(),
         needs_host_check: HostNeeds::added_by(config, &now.config) != HostNeeds::default(),
         needs_validation: planning::needs_validation(config, &now.config),
-    }
+    })
+}
+
+/// Returns `true` if an edit must pass [`check_move`].
+pub(crate) fn needs_move_check(cib: &Cib, edit: &OverrideEdit) -> bool {
+    let changes = edit.apply_to(&mut cib.durable.overrides.clone());
+    // An earlier move to this node may have failed.
+    changes && edit.begins_move() || edit.destination().is_some_and(|(name, node)| !is_on(cib, name, node))
 }
 
 /// Checks whether a move is possible. Fails with the reason if the resource cannot run on the target, or if there is
@@ -151,10 +149,11 @@ pub(crate) fn check_move(situation: &Situation<'_>, edit: &OverrideEdit) -> Resu
     if !promotable {
         check_instances(situation, resource, node)?;
     }
-    let mut copy = cib.clone();
-    edit.apply_to(&mut copy.durable.overrides);
-    let moved = Situation { cib: &copy, ..*situation };
-    let schedule = schedule_with_reasons(&moved)?;
+    let mut trial = Trial::new(situation);
+    trial.apply(&CibChange::Override(edit.clone()), None)?;
+    let (forecast, schedule) = Forecast::begin(&trial)?;
+    let moved = forecast.trial.situation();
+    let schedule = add_reasons(&moved, schedule);
     let obstacle = moved_primitives(cib, &schedule, resource).into_iter().find_map(|name| {
         let mut places = schedule.placement.get(&name)?.iter();
         if places.any(|place| place.node == *node && (place.promoted || !promotable)) {
@@ -195,26 +194,17 @@ fn placement_obstacle(moved: &Situation<'_>, schedule: &Schedule, name: &Resourc
         .unwrap_or_else(|| "a failure, an earlier move or a mandatory score keeps it on another node".to_owned())
 }
 
-/// Returns the reason why a primitive that is assigned to its target node cannot get there now.
+/// Returns the reason why a primitive that is assigned to its target node has not got there at the end of a trial.
 fn lasting_wait(moved: &Situation<'_>, schedule: &Schedule, name: &ResourceId, node: &NodeId) -> Option<String> {
-    let arrives = operations(schedule).any(|it| {
-        let is_arrival = it.name.brings_up() || it.name == OperationName::Promote;
-        is_arrival && it.node == *node && it.resource.base_name() == name.as_str()
-    });
-    let histories = moved.cib.status.nodes.online().flat_map(|(_, it)| &it.resources);
-    let pending = Vec::from_iter(histories.filter(|(_, it)| !it.pending.is_empty()).map(|(id, _)| id));
-    // A new resource waits only until the removed ones have stopped.
-    let is_new = moved.cib.history(node, name).is_none() && pending.iter().any(|it| moved.cib.is_stopping(it));
-    if arrives || is_new || is_on(moved.cib, name, node) {
+    if is_on(moved.cib, name, node) {
         return None;
     }
-    let is_idle = pending.is_empty() && schedule.waits.causes().is_empty();
     let stay = schedule.details.staying.get(name).filter(|_| !schedule.waits.holds(name)).map(|it| &it.because);
     schedule.waits.obstacle(name).map(ToString::to_string).or(stay.cloned()).or_else(|| {
         // The explanation of a clone may concern another instance.
         let is_clone = moved.cib.definitions.may_run_everywhere(name);
         let explain = || planning::explain(moved, std::slice::from_ref(name)).remove(name).filter(|_| !is_clone);
-        (is_idle && schedule.graph.is_empty() || schedule.intended.contains(name))
+        (schedule.waits.causes().is_empty() || schedule.intended.contains(name))
             .then(|| explain().unwrap_or_else(|| "it waits for another resource".to_owned()))
     })
 }
@@ -263,7 +253,7 @@ fn placement_with_all_nodes(situation: &Situation<'_>, mut cib: Cib) -> BTreeMap
     let modes = [NodeMode::Standby, NodeMode::Maintenance];
     let place = |cib: &Cib| planning::placement_if_managed(&Situation { cib, members: &members, ..*situation }, &modes);
     let placement = place(&cib);
-    if assume_scores(&mut cib, &placement) { place(&cib) } else { placement }
+    if assume_scores(&mut cib, &placement, has_primary) { place(&cib) } else { placement }
 }
 
 /// Refuses to move a clone to a node that already has an instance, because all instances are alike.

@@ -85,24 +85,15 @@ impl OrderDeadlines {
             };
             // Until this result is delivered, wait for another grace period.
             self.set(&node, in_flight, Some(now + GRACE));
-            let reason = Some(format!("{node} did not reply in time"));
-            Some(CibChange::Record {
-                node,
-                incarnation,
-                report: ActionReport {
-                    order: Some(order),
-                    resource: cib.durable.service_names.service_of(&resource),
-                    name: pending.key.name,
-                    interval: pending.key.interval,
-                    outcome: Outcome::TimedOut,
-                    expect: pending.expect,
-                    reason,
-                    elapsed: report_timeout(pending.key.name, pending.timeout),
-                    lacks_program: false,
-                    log: Vec::new(),
-                },
-                wall_ms,
-            })
+            let service = cib.durable.service_names.service_of(&resource);
+            let report = ActionReport {
+                order: Some(order),
+                outcome: Outcome::TimedOut,
+                reason: Some(format!("{node} did not reply in time")),
+                elapsed: report_timeout(pending.key.name, pending.timeout),
+                ..ActionReport::assumed(service, pending.key.name, pending.key.interval, pending.expect)
+            };
+            Some(CibChange::Record { node, incarnation, report, wall_ms })
         });
         changes.collect()
     }

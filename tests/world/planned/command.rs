@@ -23,8 +23,12 @@ impl Command {
         Command { previews, request, host: None, file: None }
     }
 
+    fn with_dry_run(request: ControlRequest) -> Command {
+        Command { previews: vec![request.clone().into_dry_run()], request, host: None, file: None }
+    }
+
     fn edit(edit: OverrideEdit) -> Command {
-        Command::new([PreviewCommand::Override(edit.clone())], ControlRequest::Override { edit })
+        Command::with_dry_run(ControlRequest::Override { edit })
     }
 
     fn apply(file: PlannedFile) -> Command {
@@ -34,14 +38,11 @@ impl Command {
 
     fn cleanup(name: Option<&str>) -> Command {
         let resource = name.map(|it| ResourceId::new(it).expect("a valid name"));
-        Command::new(
-            [PreviewCommand::Cleanup { resource: resource.clone(), node: None }],
-            ControlRequest::Cleanup { resource, node: None },
-        )
+        Command::with_dry_run(ControlRequest::Cleanup { resource, node: None })
     }
 
     pub(super) fn cancel_reboots() -> Command {
-        Command::new([PreviewCommand::CancelReboots], ControlRequest::Reboot { action: RebootAction::Cancel })
+        Command::with_dry_run(ControlRequest::Reboot { action: RebootAction::Cancel })
     }
 }
 
@@ -74,12 +75,7 @@ impl PlannedWork {
                 file.is_in_maintenance ^= true;
                 return Command::apply(file);
             }
-            6..=8 => {
-                return Command::new(
-                    [PreviewCommand::Restart(resource.clone().into())],
-                    ControlRequest::Restart { resource: resource.into() },
-                );
-            }
+            6..=8 => return Command::with_dry_run(ControlRequest::Restart { resource: resource.into() }),
             9..=11 => {
                 rng.shuffle(&mut file.hosts);
                 let nodes: Vec<NodeId> = file.hosts[rng.usize(..2)..].iter().map(|host| node_id(*host)).collect();
@@ -90,10 +86,8 @@ impl PlannedWork {
                 );
             }
             12 if host < MACHINES.len() => {
-                return Command {
-                    host: Some(host),
-                    ..Command::new([PreviewCommand::Leave([node].into())], ControlRequest::Shutdown)
-                };
+                let previews = vec![ControlRequest::Leave { nodes: [node].into(), hold: false }.into_dry_run()];
+                return Command { previews, request: ControlRequest::Shutdown, host: Some(host), file: None };
             }
             13..=15 if let Some(undo) = self.undo.pop_front() => return undo,
             16 => {

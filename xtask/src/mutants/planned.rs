@@ -12,7 +12,7 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "preview.avoidable_harm().join(\", \")",
         "String::new()",
     ),
-    mutant("a preview omits the moves after a replica has caught up", "preview/forecast.rs", "has_changed |=", "_ ="),
+    mutant("a preview omits the moves after a replica has caught up", "preview/trial.rs", "has_changed |=", "_ ="),
     mutant(
         "a roll-out does not wait for replicas",
         ROLL_OUT,

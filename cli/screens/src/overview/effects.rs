@@ -75,7 +75,8 @@ fn find_losses(preview: &Preview) -> Vec<Label> {
         preview.outages.iter().map(|it| &it.resource).chain(preview.interruptions.iter().map(|it| &it.resource));
     let started = calls("start").chain(calls("migrate_from")).map(|it| &it.resource);
     let known = BTreeSet::from_iter(listed.chain(started).map(|it| it.base_name()));
-    let stops = calls("stop").filter(|it| !known.contains(it.resource.base_name()));
+    let added = preview.actions.iter().filter(|it| !it.anyway).flat_map(|it| &it.call);
+    let stops = added.filter(|it| it.operation == "stop" && !known.contains(it.resource.base_name()));
     losses.extend(stops.map(|it| Label::new(Mark::Warn, format!("{} stays stopped on {}", it.resource, it.node))));
     losses.extend(
         preview.jobs.iter().map(|(job, node)| Label::new(Mark::Warn, format!("Job {job} on {node} ends early"))),

@@ -2,7 +2,7 @@
 
 use super::restart::reconnect;
 use super::unit::expect_start_at_boot;
-use crate::commands::outage::{confirm_command, request_preview, show_preview};
+use crate::commands::outage::{confirm_command, show_preview};
 use crate::commands::question::Subject;
 use crate::commands::run_options::RunOptions;
 use crate::commands::settle::request_status_once_joined;
@@ -54,7 +54,7 @@ fn request_reboots(args: Reboot, context: &Context<'_>) -> Result<(), Failure> {
         if args.how.dry_run {
             return show_preview(&mut client, &request, context);
         }
-        confirm_command(&mut client, PreviewCommand::CancelReboots, args.how.yes, context)?;
+        confirm_command(&mut client, &request, args.how.yes, context)?;
         client.request_change(&request)?;
         context.output.line(&client.request_status()?.reboots.to_string());
         return Ok(());
@@ -130,7 +130,9 @@ fn describe_effects(client: &mut Client, nodes: &[NodeId]) -> Result<String, Fai
     // Services that have moved in an earlier turn.
     let mut arrived = Vec::new();
     for node in nodes {
-        let preview = request_preview(client, PreviewCommand::Reboot(node.clone()))?;
+        let request = ControlRequest::Preview { command: PreviewCommand::Reboot(node.clone()) };
+        let response = client.request(&request, client::REPLY_TIMEOUT)?;
+        let ControlResponse::Preview(preview) = response else { return Err(Failure::unexpected(&response)) };
         let moved = preview.interruptions.iter().map(|it| format!("{} ({})", it.resource, format_downtime(it)));
         let lost = preview.outages.iter().map(|it| match it.kind {
             OutageKind::NoSuccessor => it.resource.to_string(),

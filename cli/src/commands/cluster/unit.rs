@@ -4,7 +4,7 @@ use crate::commands::question::{NODE_DIRECTORY, Subject, host_name};
 use crate::commands::run_options::{RunOptions, poll};
 use crate::commands::settle::{ExpectedResult, wait_and_check};
 use crate::commands::{Context, outage};
-use api::control::{ControlRequest, PreviewCommand};
+use api::control::ControlRequest;
 use api::join_names;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, Summary};
 use client::{Client, Failure};
@@ -144,11 +144,12 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
         return Err(Failure::refused(format!("{own} was not stopped: a remote node cannot wait for the cluster"))
             .hint(format!("omit --wait, or run on a member: paceline cluster stop {own} --wait")));
     }
+    let request = ControlRequest::Leave { nodes: nodes.clone(), hold: false };
     if args.how.dry_run {
-        return outage::show_preview(&mut client, &ControlRequest::Leave { nodes, hold: false }, context);
+        return outage::show_preview(&mut client, &request, context);
     }
     // A node must be able to leave in any state of the cluster.
-    let preview = outage::request_preview(&mut client, PreviewCommand::Leave(nodes.clone())).unwrap_or_default();
+    let preview = client::request_dry_run(&mut client, &request).unwrap_or_default();
     if nodes != members {
         outage::report_outages(&preview.outages, context);
         if preview.loses_quorum {

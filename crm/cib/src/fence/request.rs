@@ -256,7 +256,12 @@ impl Cib {
     }
 
     /// Records an operator's confirmation that a node is off, unless it is online or already known to be off.
-    pub fn mark_confirmed_off(&mut self, target: &NodeId, wall_ms: u64, user: Option<&str>) -> Option<ChangeNews> {
+    pub(crate) fn mark_confirmed_off(
+        &mut self,
+        target: &NodeId,
+        wall_ms: u64,
+        user: Option<&str>,
+    ) -> Option<ChangeNews> {
         self.status.strays.remove(target);
         let incarnation = match self.status.nodes.get(target).map_or(NodeState::Unseen, |node| node.state) {
             NodeState::Offline if self.has_failed_mark(target) => None,

@@ -62,7 +62,7 @@ impl Status {
     }
 
     /// Deletes the losses of a node that an operator sets online. Returns news if this ends a wait.
-    pub fn clear_losses(&mut self, edit: &OverrideEdit) -> Option<ChangeNews> {
+    pub(crate) fn clear_losses(&mut self, edit: &OverrideEdit) -> Option<ChangeNews> {
         let OverrideEdit::Node { node, mode: None | Some(NodeMode::Online) } = edit else { return None };
         self.losses.remove(node)?.is_unstable.then(|| ChangeNews::Stable(node.clone()))
     }

@@ -118,7 +118,7 @@ impl AgentAdvice {
     }
 
     /// Treats agents whose metadata was not read yet as having none.
-    pub(crate) fn skip_unread(&mut self, definitions: &Definitions) {
+    pub fn skip_unread(&mut self, definitions: &Definitions) {
         let unread = self.unread_agents(definitions);
         self.merged.extend(unread.into_iter().map(|agent| (agent.to_string(), None)));
     }

@@ -199,16 +199,6 @@ impl Cib {
         self.durable.removed.retain(|old| !old.names.is_empty());
     }
 
-    /// Returns a copy without the removed resources, as it will be once they have stopped.
-    #[must_use]
-    pub fn without_removed(&self) -> Cib {
-        let mut copy = self.clone();
-        copy.durable.removed.clear();
-        copy.update_definitions();
-        copy.drop_removed_histories();
-        copy
-    }
-
     /// Deletes the histories of resources that are neither configured nor running.
     pub(crate) fn drop_removed_histories(&mut self) {
         let known = Arc::clone(&self.definitions);

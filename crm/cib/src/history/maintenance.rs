@@ -108,7 +108,7 @@ impl Cluster<'_> {
 impl Cib {
     /// Begins and ends unmanaged periods after a command. `before` has the services that were unmanaged, with the names
     /// that they had then.
-    pub fn follow_command(&mut self, before: &[(NodeId, ResourceId)], renames: &Renames) {
+    pub(crate) fn follow_command(&mut self, before: &[(NodeId, ResourceId)], renames: &Renames) {
         let rename = |id: &ResourceId| renames.get(id.base_name()).map_or(id.clone(), |new| id.with_base_name(new));
         let before = BTreeSet::from_iter(before.iter().map(|(node, id)| (node.clone(), rename(id))));
         let now = BTreeSet::from_iter(self.cluster().unmanaged_services(|_| true));

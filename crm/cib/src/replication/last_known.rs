@@ -7,7 +7,6 @@ use config::{NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 /// Call number of records that no probe has confirmed yet. Results have higher numbers.
 const UNCONFIRMED: u64 = 0;
@@ -83,18 +82,7 @@ impl History {
             return None;
         }
         let outcome = if self.is_promoted() { Outcome::Promoted } else { Outcome::Ok };
-        let report = ActionReport {
-            order: None,
-            resource: resource.clone(),
-            name: OperationName::Monitor,
-            interval: None,
-            outcome,
-            expect: outcome,
-            reason: None,
-            elapsed: Duration::ZERO,
-            lacks_program: false,
-            log: Vec::new(),
-        };
+        let report = ActionReport::assumed(resource.clone(), OperationName::Monitor, None, outcome);
         let single = self.records.iter().find(|record| record.slot() == RecordSlot::Single);
         let wall_ms = single.map_or(0, |record| record.wall_ms);
         Some(OperationRecord {

@@ -4,8 +4,8 @@ use crate::node::Member;
 use crate::node::member::Answer;
 use crate::node::member::clients::unsynced_refusal;
 use crate::node::scheduler_request::RequestSubject;
-use crate::planning::roll_out::is_on;
 use crate::planning::{frozen_at, unmanaged_at};
+use crate::preview::what_if::needs_move_check;
 use crate::schedule::Wait;
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal, Revocation};
@@ -167,10 +167,7 @@ fn check_override(member: &Member, edit: &OverrideEdit) -> Result<(), RefusedCha
 
 pub(crate) fn apply_override(member: &mut Member, now: Moment, client: ClientId, edit: OverrideEdit) -> Answer {
     check_override(member, &edit)?;
-    let changes = edit.apply_to(&mut member.cib().durable.overrides.clone());
-    // An earlier move to this node may have failed.
-    let is_elsewhere = edit.destination().is_some_and(|(name, node)| !is_on(member.cib(), name, node));
-    if changes && edit.begins_move() || is_elsewhere {
+    if needs_move_check(member.cib(), &edit) {
         return member.request_for_client(now, client, RequestSubject::Move(edit));
     }
     member.submit(now, client, CibChange::Override(edit))

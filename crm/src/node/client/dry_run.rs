@@ -9,8 +9,8 @@ use crate::node::scheduler_request::RequestSubject;
 use crate::node::shutdown::{daemon_restart, reboot};
 use crate::shell::{ClientId, Moment};
 use api::RefusedChange;
-use api::control::{ControlRequest, ControlResponse, Preview, PreviewCommand, RebootAction};
-use cib::{ChangeOrigin, CibChange};
+use api::control::{ControlRequest, ControlResponse, Preview};
+use cib::CibChange;
 
 /// Replies with the effects that a request would have, or with its refusal.
 pub(crate) fn request(member: &mut Member, now: Moment, client: ClientId, request: ControlRequest) -> Answer {
@@ -22,8 +22,8 @@ pub(crate) fn request(member: &mut Member, now: Moment, client: ClientId, reques
     }
     let subject = find_subject(member, now, client, request)?;
     // A secret changes no plan. It only lets actions begin that have waited for it.
-    if let RequestSubject::Change { change, .. } = &subject
-        && let CibChange::Secret(name, value) = &**change
+    if let RequestSubject::Changes(changes, _) = &subject
+        && let [CibChange::Secret(name, value)] = &changes[..]
     {
         let changed = cib::check_secret(member.cib(), name, value.as_ref())?;
         return Ok(Some(ControlResponse::done(member.revision(), changed)));
@@ -37,27 +37,22 @@ fn find_subject(
     client: ClientId,
     request: ControlRequest,
 ) -> Result<RequestSubject, RefusedChange> {
-    let intent = |command| Ok(RequestSubject::Intent(command));
-    let change = match request {
+    let changes = match request {
         ControlRequest::Apply { text, base, .. } => {
             changes::check_apply(member, &text, base)?;
             return Ok(RequestSubject::File(text));
         }
-        ControlRequest::Leave { nodes, .. } => return intent(PreviewCommand::Leave(nodes)),
-        ControlRequest::Shutdown => return intent(PreviewCommand::Leave([member.me.clone()].into())),
-        ControlRequest::Reboot { action: RebootAction::Cancel } => return intent(PreviewCommand::CancelReboots),
+        ControlRequest::Leave { nodes, .. } => {
+            nodes.iter().try_for_each(|it| member.cib().cluster().check_node(it))?;
+            nodes.into_iter().map(|node| CibChange::Leaving { node }).collect()
+        }
+        ControlRequest::Shutdown => vec![CibChange::Leaving { node: member.me.clone() }],
         ControlRequest::Reboot { action } => {
             let after = Box::new(reboot::requested_state(member, now, client, None, action)?);
-            CibChange::Reboots { before: Box::new(member.cib().durable.reboots.clone()), after }
+            vec![CibChange::Reboots { before: Box::new(member.cib().durable.reboots.clone()), after }]
         }
-        request => changes::checked_change(member, now, client, request)?,
+        request => vec![changes::checked_change(member, now, client, request)?],
     };
     let view = member.view().ok_or_else(|| unsynced_refusal(&member.controller.awaited_members()))?.ring.number;
-    let origin = ChangeOrigin {
-        node: member.me.clone(),
-        incarnation: member.controller.incarnation(),
-        counter: u64::MAX,
-        user: None,
-    };
-    Ok(RequestSubject::Change { change: Box::new(change), origin, view })
+    Ok(RequestSubject::Changes(changes, view))
 }

@@ -3,7 +3,7 @@
 use super::THREE;
 use super::cluster::{Cluster, file, move_to, node, node_mode, resource, service, target_role};
 use api::OverrideEdit;
-use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
+use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::event::EventKind;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, ResourceSummary};
 use config::{NodeMode, TargetRole};
@@ -102,11 +102,10 @@ fn other_stops_are_reported_before_a_member_of_a_group_is_disabled() {
     for (name, others) in
         [("one", &["two", "three"][..]), ("two", &["three"]), ("three", &[]), ("alone", &[]), ("nas", &[])]
     {
-        let response =
-            cluster.ask("beta", ControlRequest::Preview { command: PreviewCommand::Override(disabled(name)) });
+        let response = cluster.ask("beta", ControlRequest::Override { edit: disabled(name) }.into_dry_run());
         assert_eq!(outages(response), others, "{name}");
     }
-    let restart = ControlRequest::Preview { command: PreviewCommand::Restart(resource("one").into()) };
+    let restart = ControlRequest::Restart { resource: resource("one").into() }.into_dry_run();
     let ControlResponse::Preview(preview) = cluster.ask("beta", restart) else { panic!("no answer") };
     let place = cluster.place("three").expect("nothing was changed");
     let found = preview.actions.into_iter().map(|action| action.what);

@@ -3,7 +3,7 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service, target_role};
-use api::control::{ControlRequest, ControlResponse, PreviewCommand};
+use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
 use api::{Attribute, AttributeTarget, OverrideEdit};
 use config::TargetRole;
@@ -219,7 +219,7 @@ fn what_operators_asked_for_applies_to_the_new_name() {
     let overrides = &cluster.nodes[&node("gamma")].cib().durable.overrides;
     assert!(overrides.bans.contains_key(&resource("data")) && overrides.target_roles.contains_key(&resource("h")));
     let ControlResponse::Preview(preview) =
-        cluster.ask("beta", ControlRequest::Preview { command: PreviewCommand::Restart(resource("data").into()) })
+        cluster.ask("beta", ControlRequest::Restart { resource: resource("data").into() }.into_dry_run())
     else {
         panic!("no preview")
     };

@@ -302,7 +302,7 @@ fn the_stop_of_a_failed_copy_is_no_outage_in_a_preview() {
         }
         cluster.request("gamma", ControlRequest::Shutdown);
         cluster.pass(Duration::from_secs(5));
-        let grant = api::control::PreviewCommand::Override(ticket_edit("here", TicketEdit::Grant));
+        let grant = ControlRequest::Override { edit: ticket_edit("here", TicketEdit::Grant) };
         let preview = super::previews::foresee(&mut cluster, grant);
         assert_eq!(preview.outages, [], "{:#?}", preview.actions);
         cluster.request("beta", ControlRequest::Override { edit: ticket_edit("here", TicketEdit::Grant) });

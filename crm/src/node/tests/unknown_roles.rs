@@ -186,7 +186,7 @@ fn the_preview_of_a_restart_says_that_it_waits_for_a_blocked_instance() {
     let mut cluster =
         with_primary(&PROMOTABLE.replace("role = \"unpromoted\"", "role = 'unpromoted', on-fail = 'block'"));
     for is_blocked in [false, true] {
-        let restart = api::control::PreviewCommand::Restart(super::cluster::resource("all").into());
+        let restart = ControlRequest::Restart { resource: super::cluster::resource("all").into() };
         let preview = super::previews::foresee(&mut cluster, restart);
         let waits = preview.unknown.iter().any(|it| it.starts_with("the roll-out of all must wait"));
         assert_eq!(waits, is_blocked, "{preview:#?}");

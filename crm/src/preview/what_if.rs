@@ -91,6 +91,14 @@ pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Result
             differences.push(format!("{name} is unmanaged: it keeps running on {nodes}, outside the cluster"));
         }
     }
+    for name in now.config.new_in(config).iter().filter(|it| now.may_run_unseen(it)) {
+        let nodes = now.status.nodes.active_nodes(name);
+        let seen = if nodes.is_empty() { "stopped".to_owned() } else { format!("on {}", join_names(&nodes)) };
+        differences.push(format!(
+            "{name} is unmanaged, and was last seen {seen}. If you have started it on another node since, first run: \
+             paceline resource cleanup {name} --wait"
+        ));
+    }
     let (forecast, schedule) = Forecast::begin(&trial)?;
     let schedule = add_reasons(&forecast.trial.situation(), schedule);
     for (old, new) in now.renamed_by(config) {

@@ -307,6 +307,13 @@ impl Cib {
         })
     }
 
+    /// Returns `true` if people may have started a primitive where the cluster believes that it is stopped. A probe
+    /// with another definition may not find that copy.
+    pub fn may_run_unseen(&self, name: &ResourceId) -> bool {
+        let mut stopped = self.status.nodes.histories_of(name.as_str()).filter(|(.., it)| !it.may_run());
+        stopped.any(|(node, ..)| self.mark(name, node).is_some()) && !self.runs_completely(name)
+    }
+
     /// Returns the nodes on which people may have started a service that the cluster cannot check.
     pub fn failed_marks(&self, id: &ResourceId) -> impl Iterator<Item = &NodeId> + use<'_> {
         let marks = self.status.unverified.get(id.base_name()).into_iter().flat_map(|it| it.iter());

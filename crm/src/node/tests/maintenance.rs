@@ -245,6 +245,16 @@ fn an_old_release_may_be_uninstalled_before_or_after_the_change() {
 }
 
 #[test]
+fn the_preview_of_a_change_says_where_the_service_was_last_seen() {
+    for (step, is_named) in [(MoveByHand("gamma"), true), (Manage, false)] {
+        let mut it = Scenario::after(true, &[step]);
+        let text = it.cluster.disks[&node("beta")].text.replace("file = 0", "file = 1");
+        let plan = format!("{:?}", it.cluster.ask("beta", ControlRequest::Plan { text }));
+        assert_eq!(plan.contains("last seen on alpha") && plan.contains("cleanup web --wait"), is_named, "{plan}");
+    }
+}
+
+#[test]
 fn a_preview_names_the_restart_that_follows_an_unmanaged_change() {
     for steps in [&[Change][..], &[Break("gamma", 5), Change]] {
         let mut it = Scenario::with("web", "monitor = '1s'", false, steps);

@@ -49,13 +49,6 @@ pub(crate) fn next_change_ms(rule: &Rule, now_ms: i64) -> Option<i64> {
     next_change_at(rule, now_ms, 0)
 }
 
-/// Returns the result of a rule with only dates, unless it may change after `now_ms` (milliseconds since 1970).
-#[must_use]
-pub fn final_result(rule: &Rule, now_ms: i64) -> Option<bool> {
-    let is_final = rule.conditions.iter().all(|it| matches!(it, Condition::Date { .. })) && !may_change(rule, now_ms);
-    is_final.then(|| holds(rule, &RuleContext { now_ms, ..RuleContext::default() }))
-}
-
 /// Returns `true` if the result on a node may change with the time, or with an attribute other than its name.
 pub(crate) fn may_change(rule: &Rule, now_ms: i64) -> bool {
     let tests_attribute = |condition: &Condition| match condition {

@@ -20,6 +20,9 @@ use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
+/// Allowed difference of clocks.
+const SKEW_MS: u64 = 60_000;
+
 impl Nodes {
     /// Returns the nodes whose daemons `paceline cluster restart` restarts now or next.
     pub fn awaited_restarts(&self) -> BTreeSet<&NodeId> {
@@ -97,8 +100,6 @@ fn first_promotion<'c>(cib: &'c Cib, node: &NodeId) -> Option<&'c ResourceId> {
 
 /// Returns a service that has left its node for this turn, and is down because it has failed on the others since.
 pub fn failed_move<'c>(cib: &'c Cib, turn: &RebootTurn) -> Option<&'c ResourceId> {
-    /// Allowed difference of clocks.
-    const SKEW_MS: u64 = 60_000;
     let has_failed = |(id, own): &(&ResourceId, &crate::History)| {
         let stops = own.records.iter().filter(|it| it.report.name == config::OperationName::Stop);
         let all = cib.status.nodes.values().flat_map(|it| &it.resources);
@@ -152,7 +153,9 @@ pub fn awaited_reboot(cib: &Cib, wall_ms: u64) -> Option<&NodeId> {
     let is_awaited = if cib.online_incarnation(node).is_some() {
         reboots.begun_turn().is_some() || reboots.empties(node)
     } else {
-        reboots.begun_turn().is_some() && wall_ms < turn.overdue_ms() && fencings.all(|it| it.wall_ms < turn.wall_ms)
+        reboots.begun_turn().is_some()
+            && wall_ms < turn.overdue_ms()
+            && fencings.all(|it| it.wall_ms + SKEW_MS < turn.wall_ms)
     };
     is_awaited.then_some(node)
 }

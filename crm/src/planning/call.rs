@@ -82,7 +82,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         let mut agent = self.facts.old_definition(like, place).map(|old| &old.agent).or(resource.agent.as_deref());
         if name == OperationName::Monitor
             && action.interval_ms == 0
-            && self.probes_new_definition(&recorded, history, (at, place))
+            && self.probes_new_definition((&recorded, node), history, (at, place))
         {
             let new = operation::parameters_of(self.facts, like, Some(place), None).into_iter();
             params = new.map(|(name, value)| (name.into_owned(), value.into_owned())).collect();
@@ -167,14 +167,15 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
     }
 
     /// Returns `true` if a probe in a roll-out looks for what an operator may have started by hand: in maintenance
-    /// mode, after it, or after a cleanup.
+    /// mode, after it, or after a cleanup. A definition that has failed is used only on marked nodes.
     fn probes_new_definition(
         &self,
-        id: &ResourceId,
+        (id, node): (&ResourceId, &NodeId),
         history: Option<&History>,
         (at, place): (ResourceIx, NodeIx),
     ) -> bool {
-        cib::roll_out_of(self.situation.cib, id).is_some_and(|(_, it)| !it.has_failed())
+        let cib = self.situation.cib;
+        cib::roll_out_of(cib, id).is_some_and(|(_, it)| !it.has_failed() || cib.mark(id, node).is_some())
             && (history.is_some() || !self.facts[at].managed || self.facts[place].maintenance)
     }
 

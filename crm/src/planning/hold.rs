@@ -1,5 +1,6 @@
 //! Decides which planned actions must wait, together with all actions that depend on them. [`Wait`] lists the reasons.
 
+use super::dependency::{dependencies, reachable};
 use super::prerequisite::{failed_prerequisites, waits_for_prerequisite, with_last_failures};
 use super::takeover::{Takeovers, operations};
 use super::{Situation, jobs, pause, unprobed};
@@ -9,8 +10,10 @@ use config::{AgentRef, NodeId, OperationName, ResourceId, secrets_named};
 use resource_agents::Operation;
 use scheduler::cut::{add_consequences, healthy_on};
 use scheduler::facts::Facts;
+use scheduler::index::ResourceIx;
 use scheduler::reason::{Reason, ResourceEvent};
 use scheduler::{pending, schedule as answer};
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the indices of the actions that must wait, and the reasons.
@@ -28,10 +31,16 @@ pub(super) fn find_held_actions<'k>(
     let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
     let last_known = with_last_failures(facts, situation.cib);
     let failed = failed_prerequisites(&last_known);
+    let doubted = OnceCell::new();
     let reason = |at: usize, kind| {
         let probe = || {
             let started = Some(&actions[at]).filter(|it| it.calls_agent(OperationName::Start));
-            let probe = awaited_probe(&probes, kind).or_else(|| restarts.get(started?.resource.as_ref()?).copied())?;
+            let probe = awaited_probe(&probes, kind).or_else(|| {
+                let name = started?.resource.as_ref()?;
+                let place = (&performed(kind)?.node, facts.top_level(facts.resource_named(name)?));
+                let doubted = doubted.get_or_init(|| unconfirmed_prerequisites(situation.cib, facts, kinds));
+                restarts.get(name).or(doubted.get(&place)).copied()
+            })?;
             // A probe may itself wait for this action, for example if its node is unfenced after the stop.
             let mut consequences = BTreeSet::from([at]);
             add_consequences(facts, actions, &mut consequences);
@@ -166,6 +175,24 @@ fn unconfirmed_restarts<'a>(
         _ => None,
     });
     causes.collect()
+}
+
+/// Returns for each node the top-level resources that need a service whose last known state is being probed there. If
+/// people have stopped that service, their starts would fail.
+fn unconfirmed_prerequisites<'a>(
+    cib: &Cib,
+    facts: &Facts<'_>,
+    kinds: &'a [Result<ActionKind, String>],
+) -> BTreeMap<(&'a NodeId, ResourceIx), PlannedProbe<'a>> {
+    let (all, mut found) = (OnceCell::new(), BTreeMap::new());
+    for (at, Operation { resource, node, .. }) in operations(kinds).filter(|(_, it)| it.is_probe()) {
+        let confirms = cib.history(node, resource).is_some_and(History::is_unconfirmed);
+        let Some(first) = facts.resource_named(resource.as_str()).filter(|_| confirms) else { continue };
+        let all = all.get_or_init(|| dependencies(facts, &scheduler::constraint::resolve(facts)));
+        let dependents = reachable(facts.top_level(first), all, |it| it.is_local);
+        found.extend(dependents.into_iter().map(|it| ((node, it), PlannedProbe { at, resource, node, confirms })));
+    }
+    found
 }
 
 /// Returns a reason to wait if the agent's metadata is not loaded yet. Probes do not wait.

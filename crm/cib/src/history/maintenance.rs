@@ -15,6 +15,7 @@ use api::RefusedChange;
 use api::control::Refusal;
 use config::{NodeId, OperationName, Renames, ResourceId};
 use resource_agents::ActionReport;
+use resource_agents::Outcome::NotRunning;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -190,7 +191,7 @@ impl Cib {
     /// Handles a result before it is recorded. If it shows that a service has left a node or arrived there without
     /// an order, people may have moved it. So its other unmanaged places are probed.
     pub(super) fn follow_move(&mut self, node: &NodeId, report: &ActionReport) {
-        use resource_agents::Outcome::{NotRunning, Ok, Promoted};
+        use resource_agents::Outcome::{Ok, Promoted};
         let id = &report.resource;
         let Some(history) = self.history(node, id).filter(|_| report.name == OperationName::Monitor) else { return };
         let has_left = report.outcome == NotRunning
@@ -222,7 +223,7 @@ impl Cib {
             node,
             if report.cannot_check() { old.and(Some(Mark::Failed)) } else { is_open.then_some(Mark::Due) },
         );
-        if report.is_probe() {
+        if report.name == OperationName::Monitor && self.has_failed_mark(node) {
             self.confirm_later_members(node, id);
         }
         self.settle_roles(id);
@@ -238,13 +239,18 @@ impl Cib {
     /// member there. It may be the file system with their program.
     fn confirm_later_members(&mut self, node: &NodeId, id: &ResourceId) {
         let top = self.definitions.enclosing_chain(id.base_name()).first().and_then(|it| ResourceId::new(&it.id).ok());
+        let has_ended = |it: &History| {
+            it.activity() == Activity::Inactive || it.last_record().is_some_and(|it| it.report.outcome == NotRunning)
+        };
         let mut follows_stop = false;
         for name in top.map(|it| self.definitions.primitives(&it)).unwrap_or_default() {
-            let states = Vec::from_iter(self.status.nodes.instances(&name, node).map(|(_, it)| it.activity()));
-            if follows_stop && states.contains(&Activity::Doubtful) && self.mark(&name, node) == Some(Mark::Failed) {
+            let all = || self.status.nodes.instances(&name, node).map(|(_, it)| it);
+            let has_failed = all().any(|it| it.activity() == Activity::Doubtful);
+            let is_stopped = all().map(has_ended).eq([true]);
+            if follows_stop && has_failed && self.mark(&name, node) == Some(Mark::Failed) {
                 self.confirm_stopped(&name, node);
             }
-            follows_stop |= states == [Activity::Inactive];
+            follows_stop |= is_stopped;
         }
     }
 

@@ -85,6 +85,39 @@ fn a_group_that_is_stopped_or_moved_by_hand_needs_no_confirmation() {
 }
 
 #[test]
+fn a_group_that_is_unmounted_while_its_monitors_run_needs_no_confirmation() {
+    let rest = tables(GROUP);
+    let mut cluster = cluster_without(&[], &rest);
+    expect_place(&mut cluster, "alpha");
+    cluster.change_file("alpha", &(rest.clone() + "managed = false\n"));
+    cluster.pass(Duration::from_secs(5));
+    cluster.running.clear();
+    cluster.pass(Duration::from_secs(30));
+    cluster.change_file("alpha", &rest);
+    cluster.pass(Duration::from_secs(30));
+    assert!(cluster.place("on-disk").is_some() && cluster.fenced.is_empty(), "{}", cluster.last_events(60));
+}
+
+#[test]
+fn a_start_waits_for_the_probe_that_shows_whether_the_disk_is_still_mounted() {
+    for relation in &RELATIONS[..2] {
+        let rest = tables(relation).replace("on-disk", "db");
+        let mut cluster = Cluster::started(THREE, &rest);
+        cluster.change_file("alpha", &(rest.clone() + "[properties]\nmaintenance-mode = true\n"));
+        cluster.pass(Duration::from_secs(5));
+        cluster.running.retain(|(_, name)| name == "ip");
+        cluster.calls.clear();
+        cluster.hanging.insert("check fs on alpha".to_owned());
+        cluster.change_file("alpha", &rest);
+        cluster.pass(Duration::from_secs(5));
+        assert!(!cluster.calls.contains_key("start db"), "{}", cluster.last_events(60));
+        cluster.hanging.clear();
+        cluster.pass(Duration::from_secs(30));
+        assert!(cluster.place("db").is_some(), "{}", cluster.last_events(60));
+    }
+}
+
+#[test]
 fn a_node_that_lacks_the_program_after_the_mount_needs_no_confirmation() {
     let rest = service("many-fs") + "[clones.disks]\nresource = \"many-fs\"\n" + &service("on-disk");
     let rest = rest + "after = \"disks\"\nprefer.beta = 5\n";

@@ -10,6 +10,7 @@
 //!     [--files]                 random cluster files that change while services run
 //!     [--planned]               planned work and bad releases, compared with the previews
 //!     [--answers]               commands and faults, with a judge for health, `--wait`, previews and outages
+//!     [--availability]          ordinary commands, faults and work by hand: a service that can run, runs
 //!     [--releases]              two releases in one cluster, which is upgraded
 //!     [--remote]                a remote node in every cluster that can have one
 //!     [--rare]                  a ticket, revocations and rare faults in every cluster, forced quorum in most
@@ -36,6 +37,8 @@ const DUEL_SEEDS: SeedCounts = ([20, 200], 0);
 const FILE_SEEDS: SeedCounts = ([40, 40], 1_000);
 /// Seeds with planned work.
 const PLANNED_SEEDS: SeedCounts = ([20, 30], 500);
+/// Seeds for the law of availability.
+const AVAILABILITY_SEEDS: SeedCounts = ([100, 100], 1_000);
 /// Seeds that once failed, without and with random cluster files.
 const FAILED_SEEDS: [u64; 3] = [921_100_064, 97_123_820_061, 612_320_205_071];
 const FAILED_FILE_SEEDS: [u64; 29] = [
@@ -136,6 +139,8 @@ const FAILED_PLANNED_SEEDS: [u64; 31] = [
     2394,
     2873,
 ];
+/// Seeds in which a service once stayed down, or ran twice.
+const FAILED_AVAILABILITY_SEEDS: [u64; 5] = [14, 128, 151, 174, 264];
 /// Maximum number of seeds until an injected bug must be detected.
 const MAX_MUTATION_SEEDS: u64 = 200;
 /// Number of failed seeds after which a run stops.
@@ -167,6 +172,8 @@ struct Arguments {
     #[arg(long)]
     answers: bool,
     #[arg(long)]
+    availability: bool,
+    #[arg(long)]
     releases: bool,
     #[arg(long)]
     remote: bool,
@@ -183,13 +190,14 @@ impl Arguments {
     }
 
     fn options(&self) -> WorldOptions {
-        let Arguments { mutation, duel, files, planned, answers, releases, remote, rare, .. } = *self;
+        let Arguments { mutation, duel, files, planned, answers, availability, releases, remote, rare, .. } = *self;
         WorldOptions {
             mutation,
             duel,
             files,
             planned: planned || answers,
             answers,
+            availability,
             releases,
             remote,
             rare,
@@ -269,13 +277,16 @@ fn run_tests() -> ExitCode {
     let (usual, slow) = (WorldOptions::default(), Depth::Ci("slow"));
     let (duel, files) = (WorldOptions { duel: true, ..usual }, WorldOptions { files: true, ..usual });
     let planned = WorldOptions { planned: true, ..usual };
+    let availability = WorldOptions { availability: true, ..usual };
     let mut tests = vec![
         test("a few seeds", Depth::Always, FEW_SEEDS, &[], usual),
+        test("a few seeds of availability", Depth::Always, FEW_SEEDS, &[], availability),
         test("seeds", slow, USUAL_SEEDS, &FAILED_SEEDS, usual),
         test("the right one of two nodes survives", slow, DUEL_SEEDS, &[], duel),
         test("laws of cluster files", slow, FILE_SEEDS, &FAILED_FILE_SEEDS, files),
         test("planned work", slow, PLANNED_SEEDS, &FAILED_PLANNED_SEEDS, planned),
         test("answers", slow, PLANNED_SEEDS, FAILED_ANSWER_SEEDS, WorldOptions { answers: true, ..planned }),
+        test("a service that can run, runs", slow, AVAILABILITY_SEEDS, &FAILED_AVAILABILITY_SEEDS, availability),
     ];
     let of_files = Mutation::OF_FILES.into_iter().map(|bug| (bug, true));
     let bugs = Mutation::ALL.into_iter().map(|bug| (bug, false)).chain(of_files);
@@ -387,6 +398,8 @@ fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> boo
                 " --releases"
             } else if options.rare {
                 " --rare"
+            } else if options.availability {
+                " --availability"
             } else if options.answers {
                 " --answers"
             } else if options.planned {

@@ -471,7 +471,7 @@ impl World {
             Effect::CheckProgram => self.step_node(at, Input::ProgramChecked(Ok(()))),
             // The service manager stops the daemon first.
             Effect::Reboot => {
-                self.planned.iter_mut().for_each(|work| work.rebooting = Some(at));
+                self.rebooting.extend(self.is_calm().then_some(at));
                 self.send_request(at, RequestKind::Leave, ControlRequest::Shutdown);
             }
             Effect::Stop { reason, kind } => {
@@ -567,6 +567,9 @@ impl World {
         if let Some((call, result)) = self.begin_planned_call(at, invocation) {
             return self.schedule_invocation(at, key, AgentCall::Planned(call), result);
         }
+        if let Some((call, result)) = self.begin_workload_call(at, invocation) {
+            return self.schedule_invocation(at, key, AgentCall::Workload(call), result);
+        }
         let names: Vec<&str> = self.machines.iter().map(|machine| machine.name.as_str()).collect();
         let known = AgentCall::from_invocation(invocation, &cluster::RESOURCES, &names);
         let Some(call) = known.or_else(|| self.begin_drawn_invocation(at, invocation)) else {
@@ -594,9 +597,11 @@ impl World {
             AgentCall::Watchdog(verb) => self.watchdog_result(at, verb),
             AgentCall::Remote(call) => self.draw_remote_result(at, call, invocation.timeout),
             AgentCall::Job => services::CallResult { acts: None, ends: JOB_TIME, exit: Exit::Code(0) },
-            AgentCall::Metadata | AgentCall::Advice | AgentCall::Alert | AgentCall::Planned(_) => {
-                draw_read_result(&mut self.rng, FailureRates::default(), invocation.timeout)
-            }
+            AgentCall::Metadata
+            | AgentCall::Advice
+            | AgentCall::Alert
+            | AgentCall::Planned(_)
+            | AgentCall::Workload(_) => draw_read_result(&mut self.rng, FailureRates::default(), invocation.timeout),
         };
         note!(self, Some(at), "invocation {key:?} {call:?} begins, ends in {} us: {:?}", fate.ends, fate.exit);
         let verdict = self.talents.only_supported_actions(at, call);
@@ -719,6 +724,7 @@ impl World {
             | AgentCall::Alert
             | AgentCall::Job
             | AgentCall::Planned(_)
+            | AgentCall::Workload(_)
             | AgentCall::Watchdog(_) => {}
         }
     }
@@ -802,6 +808,7 @@ impl World {
             AgentCall::Guest(verb) if well => return self.guest_exit(at, verb),
             AgentCall::Remote(call) if well => return self.remote_call_exit(at, call),
             AgentCall::Planned(call) => return self.finish_planned_call(call, invocation.exit.clone()),
+            AgentCall::Workload(call) if well => return self.finish_workload_call(call),
             AgentCall::Drawn(number) if well => return self.finish_drawn_call(number),
             AgentCall::PowerStatus(target) if well => {
                 return Exit::Code(if self.machines[target].power { 0 } else { services::EXIT_OFF });

@@ -10,9 +10,10 @@
 //! Some worlds also have `arbiters` or a vote-only node, `revocations`, a `ticket`, a `lost_disk`, or `rare_faults`.
 //!
 //! Worlds with `drawn` cluster files change the file and the cluster while services run, and have no other faults.
-//! Nor do worlds with `planned` work.
+//! Nor do worlds with `planned` work. Those of `availability` have ordinary commands and faults, and work by hand.
 
 mod arbiters;
+mod availability;
 mod checks;
 mod clock;
 mod cluster;

@@ -68,6 +68,8 @@ pub(crate) enum RequestKind {
     RevokeTicket { grants: u64 },
     /// Command of [planned work](crate::planned), or its preview.
     Planned,
+    /// Command in a world for the law of [availability](crate::availability).
+    Workload,
     /// Request of `--wait`, which takes as long as the planned work.
     Wait,
     /// Force quorum.
@@ -269,6 +271,7 @@ impl World {
             RequestKind::File(marker) => self.handle_apply_reply(marker, &response, generation),
             RequestKind::Look | RequestKind::Leave => {}
             RequestKind::Planned => self.handle_planned_reply(at, &response),
+            RequestKind::Workload => self.handle_workload_reply(&response),
             RequestKind::Wait => self.judge_wait(at, &response),
             _ => self.handle_scenario_reply(&response),
         }
@@ -327,7 +330,8 @@ impl World {
         let needs_status = self.drawn.as_ref().is_none_or(DrawnFiles::is_settling);
         // The operator of planned work uses one of the first two nodes.
         for at in 0..if self.planned.is_some() { 2 } else { self.machines.len() } {
-            if needs_status && self.machines[at].daemon.is_some() && self.machines[at].paused.is_none() {
+            let is_spare = self.workload.is_some() && self.operator_status().is_some_and(|(first, _)| first < at);
+            if needs_status && !is_spare && self.machines[at].daemon.is_some() && self.machines[at].paused.is_none() {
                 self.send_request(at, RequestKind::Look, ControlRequest::Status);
             }
         }
@@ -335,6 +339,7 @@ impl World {
         self.record_violation(verdict);
         self.continue_scenario();
         self.continue_planned_work();
+        self.continue_workload();
         self.continue_recovery();
     }
 }

@@ -10,6 +10,7 @@ mod law;
 
 pub(crate) use agent::PlannedCall;
 pub(crate) use fault::TOKEN;
+pub(crate) use file::site_tables;
 
 use crate::checks::Violation;
 use crate::clock::SECOND;
@@ -52,8 +53,6 @@ pub(crate) struct PlannedWork {
     next: Option<u64>,
     /// Number of status queries in a row that have shown a cluster at rest.
     rests: u32,
-    /// Host that reboots when its daemon has ended.
-    pub(crate) rebooting: Option<usize>,
 }
 
 impl PlannedWork {
@@ -72,7 +71,6 @@ impl PlannedWork {
             last: 0,
             next: None,
             rests: 0,
-            rebooting: None,
         }
     }
 
@@ -83,7 +81,7 @@ impl PlannedWork {
 
 impl World {
     /// Returns the first member that has quorum and does not leave, with its last status.
-    fn planned_status(&self) -> Option<(usize, &Summary)> {
+    pub(crate) fn operator_status(&self) -> Option<(usize, &Summary)> {
         self.machines.iter().enumerate().find_map(|(at, machine)| {
             let daemon = machine.daemon.as_ref().filter(|it| it.node.is_quorate())?;
             let stays = !daemon.node.cib().status.nodes[&machine.name].leaving;
@@ -95,7 +93,7 @@ impl World {
     pub(crate) fn continue_planned_work(&mut self) {
         self.publish_scores();
         self.end_judged_fault();
-        let (now, status) = (self.clock.now(), self.planned_status().map(|(_, it)| it.clone()));
+        let (now, status) = (self.clock.now(), self.operator_status().map(|(_, it)| it.clone()));
         let Some(work) = &mut self.planned else { return };
         if self.fenced > 0 && work.truth.is_none() {
             return self.record_violation(Err(Violation::new(law::NAME, "a node was fenced".to_owned())));
@@ -146,7 +144,7 @@ impl World {
 
     /// Requests the next preview of the present command, or runs it.
     fn continue_command(&mut self) {
-        let Some((through, _)) = self.planned_status() else { return };
+        let Some((through, _)) = self.operator_status() else { return };
         let Some(work) = &mut self.planned else { return };
         let Some((command, previews)) = &work.command else { return };
         let (at, kind, request) = match command.previews.get(previews.len()) {

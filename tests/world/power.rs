@@ -70,6 +70,7 @@ impl World {
         }
         self.lose_drawn_services(at);
         self.lose_planned_services(at);
+        self.lose_workload(at);
         self.lose_remote_service(at);
         self.moved = true;
     }
@@ -242,7 +243,9 @@ impl World {
         self.report_closed_links(at, 1_000);
         let mut calls = self.machines[at].daemon.iter().flat_map(|daemon| daemon.invocations.values());
         let runs_job = calls.any(|it| it.call == AgentCall::Planned(PlannedCall::Job));
-        if self.end_planned_daemon(at, runs_job) {
+        let reboots = self.rebooting.remove(&at);
+        self.end_planned_daemon(at, runs_job, reboots);
+        if reboots {
             self.power_off(at);
             return self.schedule_power_on(at);
         }
@@ -390,7 +393,7 @@ impl World {
         self.fence_off(target);
         if matches!(call, AgentCall::Reboot(_)) {
             self.schedule_power_on(target);
-        } else if self.duel.is_none() && (self.drawn.is_some() || self.rng.u32(0..3) > 0) {
+        } else if self.duel.is_none() && (self.drawn.is_some() || self.workload.is_some() || self.rng.u32(0..3) > 0) {
             // An operator switches the node on later, and much later after forced quorum.
             let boots = self.machines[target].boots;
             let earliest = if self.is_given_up(target) { 20 * SECOND } else { 5 * SECOND };

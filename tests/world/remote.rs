@@ -444,7 +444,9 @@ impl World {
             RemoteEffect::Stop(reason, _) => {
                 self.trace_remote(&format!("stops: {reason}"));
                 self.end_remote_daemon(false);
-                if self.end_planned_daemon(HOST, false) {
+                let reboots = self.rebooting.remove(&HOST);
+                self.end_planned_daemon(HOST, false, reboots);
+                if reboots {
                     self.power_off_remote_node();
                     return self.power_on_remote_node(4 * SECOND);
                 }
@@ -452,7 +454,7 @@ impl World {
             }
             RemoteEffect::CheckProgram => self.step_remote(RemoteInput::ProgramChecked(Ok(()))),
             RemoteEffect::Reboot => {
-                self.planned.iter_mut().for_each(|work| work.rebooting = Some(HOST));
+                self.rebooting.extend(self.is_calm().then_some(HOST));
                 self.step_remote(RemoteInput::Shutdown);
             }
             RemoteEffect::Remember(services) => host.services = services,

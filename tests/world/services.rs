@@ -44,6 +44,8 @@ pub(crate) enum AgentCall {
     Drawn(usize),
     /// Call in a world with [planned work](crate::planned).
     Planned(crate::planned::PlannedCall),
+    /// Call in a world for the law of [availability](crate::availability).
+    Workload(crate::availability::WorkloadCall),
     /// Fence agent: switch this node off.
     Off(usize),
     /// Fence agent: reboot this node.

@@ -1,6 +1,7 @@
 //! The simulated world: its nodes and its event loop.
 
 use crate::arbiters::{ARBITER_COUNT, ArbiterHost};
+use crate::availability::Workload;
 use crate::checks::{Checks, Violation, one_active_instance};
 use crate::clock::{Clock, FIRST_WALL_MS, MS, SECOND};
 use crate::cluster::{ClusterFile, MACHINES, RESOURCE_COUNT, VotingOptions};
@@ -29,6 +30,7 @@ use crate::trace::{Detail, Trace, note};
 use crate::watchdog::WatchdogUse;
 use config::NodeId;
 use fastrand::Rng;
+use std::collections::BTreeSet;
 use std::time::Instant;
 
 /// Maximum number of steps of all nodes in one world. More of them indicate an endless loop.
@@ -48,6 +50,8 @@ pub struct WorldOptions {
     pub planned: bool,
     /// `true` to mix that work with faults, and check the answers of the cluster. Requires `planned`.
     pub answers: bool,
+    /// `true` to simulate ordinary commands, faults and work by hand, and check that services run.
+    pub availability: bool,
     /// `true` to simulate two releases in one cluster.
     pub releases: bool,
     /// `true` to simulate a remote node in every cluster.
@@ -117,6 +121,9 @@ pub struct World {
     /// Random cluster file and its changes, in worlds that have them.
     pub(crate) drawn: Option<DrawnFiles>,
     pub(crate) planned: Option<PlannedWork>,
+    pub(crate) workload: Option<Workload>,
+    /// Hosts that reboot when their daemons have ended.
+    pub(crate) rebooting: BTreeSet<usize>,
     pub(crate) releases: Releases,
     pub(crate) remote: Option<RemoteHost>,
     pub(crate) arbiters: [ArbiterHost; ARBITER_COUNT],
@@ -152,13 +159,16 @@ impl World {
         let first = match options {
             WorldOptions { duel: true, .. } => 2,
             WorldOptions { files: true, .. } => [3, 3, 2, 4, 5][rng.usize(0..5)],
-            WorldOptions { planned: true, .. } => [3, 3, 2, 2, 4][rng.usize(0..5)],
+            WorldOptions { planned: true, .. } | WorldOptions { availability: true, .. } => {
+                [3, 3, 2, 2, 4][rng.usize(0..5)]
+            }
             _ => [3, 3, 3, 4, 5, 5, 2][rng.usize(0..7)],
         };
         let mut file = ClusterFile::generate(first, &mut rng);
         file.duel = options.duel;
         let mut drawn = options.files.then(|| DrawnFiles::new(&MACHINES[..first], rng.fork()));
-        let is_calm = options.files || options.planned;
+        let workload = options.availability.then(|| Workload::new(first, rng.fork()));
+        let is_calm = options.files || options.planned || options.availability;
         let watchdogs = if is_calm { WatchdogUse::None } else { WatchdogUse::new(seed, first, options.mutation) };
         file.watchdogs = watchdogs;
         let is_ordinary = !is_calm && !options.duel && options.mutation.is_none();
@@ -202,7 +212,7 @@ impl World {
         let keeps_evidence = is_ordinary && !moves && !disasters && !has_rare_faults && talents.switches_power();
         file.miswired = keeps_evidence.then(|| rare_rng.usize(0..first)).filter(|at| file.vote_only != Some(*at));
         let text = drawn.as_mut().map(DrawnFiles::write_file).or(planned.as_ref().map(PlannedWork::text));
-        let text = text.unwrap_or_else(|| file.text());
+        let text = text.or(workload.as_ref().map(Workload::text)).unwrap_or_else(|| file.text());
         let machines: Vec<Machine> = MACHINES[..machines]
             .iter()
             .enumerate()
@@ -246,6 +256,8 @@ impl World {
             duel: options.duel.then(|| Duel::new(&mut rng)),
             drawn,
             planned,
+            workload,
+            rebooting: BTreeSet::new(),
             releases: Releases::new(seed, is_ordinary, options.releases || wants(Mutation::SpeaksEarly)),
             remote,
             arbiters: Default::default(),
@@ -285,6 +297,9 @@ impl World {
         }
         if let Some(drawn) = &self.drawn {
             return note!(self, None, "FILE\n{}", drawn.text());
+        }
+        if let Some(workload) = &self.workload {
+            return note!(self, None, "FILE\n{}", workload.text());
         }
         self.schedule_remote_node();
         if let Some(planned) = &self.planned {
@@ -417,7 +432,7 @@ impl World {
 
     /// Returns `true` in worlds without random faults.
     pub(crate) fn is_calm(&self) -> bool {
-        self.drawn.is_some() || self.planned.is_some()
+        self.drawn.is_some() || self.planned.is_some() || self.workload.is_some()
     }
 
     /// Returns a new unique id.

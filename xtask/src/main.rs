@@ -41,7 +41,8 @@ enum XtaskCommand {
     Nightly(nightly::NightlyOptions),
     /// Simulate clusters of whole nodes with random faults
     #[command(after_help = "[--seeds N] [--first S] | --seed S [--trace]\n\
-        [--duel|--files|--planned|--releases|--remote|--rare] | --ring [--nodes N|--explore N|--sizes]")]
+        [--duel|--files|--planned|--answers|--availability|--releases|--remote|--rare]\n\
+        | --ring [--nodes N|--explore N|--sizes]")]
     Sim(Forwarded),
     /// Test rings of real processes under faults, in network namespaces (as root)
     #[command(after_help = "loss|pause|crash|oneway|links|hop|views\n\

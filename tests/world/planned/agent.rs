@@ -203,22 +203,20 @@ impl World {
         self.record_violation(verdict);
     }
 
-    /// Handles the end of the daemon on a host. Returns `true` if the host reboots now.
-    pub(crate) fn end_planned_daemon(&mut self, host: usize, runs_job: bool) -> bool {
+    /// Handles the end of the daemon on a host.
+    pub(crate) fn end_planned_daemon(&mut self, host: usize, runs_job: bool, reboots: bool) {
         if runs_job {
             self.terminate_planned_job();
         }
-        let Some(work) = &mut self.planned else { return false };
+        let Some(work) = &mut self.planned else { return };
         work.services.job.take_if(|_| runs_job);
-        let reboots = work.rebooting.take_if(|it| *it == host).is_some();
         let verdict = super::law::check_reboot(work.services.running.keys().find(|it| reboots && it.host == host));
         self.record_violation(verdict);
-        reboots
     }
 
     /// Sets the promotion scores as the agents do: one for each replica that has caught up.
     pub(super) fn publish_scores(&mut self) {
-        let (Some(work), Some((at, _))) = (&self.planned, self.planned_status()) else { return };
+        let (Some(work), Some((at, _))) = (&self.planned, self.operator_status()) else { return };
         let Some(cib) = self.machines[at].daemon.as_ref().map(|daemon| daemon.node.cib()) else { return };
         let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
         // An agent sets a score only when it is called.

@@ -23,6 +23,21 @@ pub(super) fn host_name(host: usize) -> &'static str {
     MACHINES.get(host).copied().unwrap_or(remote::NAME)
 }
 
+/// Returns the tables of a cluster file that describe these hosts and their fence device.
+pub(crate) fn site_tables(hosts: &[usize]) -> String {
+    let names: Vec<&str> = hosts.iter().map(|host| host_name(*host)).collect();
+    let nodes = hosts.iter().map(|&host| {
+        let role = if host < MACHINES.len() { "" } else { "role = \"remote\"\n" };
+        format!("[nodes.{}]\naddresses = [\"10.0.0.{}\"]\n{role}", host_name(host), host + 1)
+    });
+    let nodes: String = nodes.collect();
+    let two_node = hosts.iter().filter(|host| **host < MACHINES.len()).count() == 2;
+    format!(
+        "[cluster]\nname = \"world\"\ntoken = \"3s\"\n[quorum]\ntwo-node = {two_node}\n{nodes}\
+         [fencing.power]\nagent = \"fence_world\"\nnodes = {names:?}\n"
+    )
+}
+
 /// Version of a service. Its last digit determines its behavior.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Release(pub(super) u32);
@@ -99,12 +114,6 @@ impl PlannedFile {
         let (one, other) = (names[rng.usize(..names.len())], names[rng.usize(..names.len())]);
         let mut perhaps =
             |lines: &[&str]| lines.iter().filter(|_| rng.u32(..3) == 0).map(|it| format!("{it}\n")).collect::<String>();
-        let nodes = hosts.iter().map(|&host| {
-            let role = if host < MACHINES.len() { "" } else { "role = \"remote\"\n" };
-            format!("[nodes.{}]\naddresses = [\"10.0.0.{}\"]\n{role}", host_name(host), host + 1)
-        });
-        let nodes: String = nodes.collect();
-        let two_node = hosts.iter().filter(|host| **host < MACHINES.len()).count() == 2;
         let roll_back = "on-roll-out-failure = \"roll-back\"";
         let of_data = perhaps(&[roll_back, "notify = true"]);
         let limit = if *replicas < hosts.len() { format!("replicas = {replicas}\n") } else { String::new() };
@@ -117,19 +126,11 @@ impl PlannedFile {
             true => ("monitor = \"3s\"\n", "unstable-node-delay = \"0s\"\n", "0 0 1 1 *"),
             false => ("", "", "* * * * *"),
         };
-        let (cloned, group) = self.group();
+        let ((cloned, group), site) = (self.group(), site_tables(hosts));
         format!(
-            r#"[cluster]
-name = "world"
-token = "3s"
-[quorum]
-two-node = {two_node}
-[properties]
+            r#"{site}[properties]
 maintenance-mode = {is_in_maintenance}
-{delay}{nodes}[fencing.power]
-agent = "fence_world"
-nodes = {names:?}
-[resources.data]
+{delay}[resources.data]
 agent = "ocf:planned:Service"
 params.data-release = {data}
 operations = [

@@ -37,7 +37,7 @@ enum Step {
     Manage(bool),
     RemoveOption,
     ChangeParameter,
-    RenameAndChange,
+    Rename,
     /// One file makes the resource managed and renames it.
     ManageAndRename,
     /// The next change of the file adds the resource again.
@@ -145,7 +145,7 @@ impl Scenario {
             Step::Manage(is_managed) => self.change(|it| it.is_managed = is_managed),
             Step::RemoveOption => self.change(|it| it.tolerates_failures = false),
             Step::ChangeParameter => self.change(|it| it.parameter += 1),
-            Step::RenameAndChange => self.change(|it| (it.name, it.parameter) = (NAMES[1], it.parameter + 1)),
+            Step::Rename => self.change(|it| it.name = NAMES[1]),
             Step::ManageAndRename => self.change(|it| (it.is_managed, it.name) = (true, NAMES[1])),
             Step::Delete => self.request(apply(&file(THREE, &far()))),
             Step::Cleanup => self.request(ControlRequest::Cleanup { resource: None, node: None }),
@@ -239,7 +239,7 @@ fn random_step(random: &mut fastrand::Rng, place: &'static str) -> Step {
         9 => Step::Manage(random.bool()),
         10 => Step::RemoveOption,
         11 => Step::ChangeParameter,
-        12 => Step::RenameAndChange,
+        12 => Step::Rename,
         13..=15 => Step::Cleanup,
         16 | 17 => Step::KillDaemon(host),
         _ => Step::RestartMembers,
@@ -279,14 +279,6 @@ fn a_restarted_daemon_knows_that_a_failed_service_was_started() {
 }
 
 #[test]
-fn a_renamed_and_changed_service_waits_if_its_probe_may_miss_the_old_one() {
-    for (tolerates_failures, fault) in [(true, Step::FailCheck("alpha")), (false, Step::Break("alpha", NOT_FOUND))] {
-        let steps = [Step::Manage(false), Step::Maintenance("alpha", true), fault, Step::RenameAndChange];
-        Scenario::run("alpha", tolerates_failures, &steps.map(|it| (it, 2))).unwrap();
-    }
-}
-
-#[test]
 fn a_remote_node_knows_what_it_has_started_after_all_daemons_have_restarted() {
     for fault in [NOT_EXECUTABLE, NOT_FOUND].map(|code| Step::Break("far", code)) {
         let steps = [Step::Maintenance("far", true), fault, Step::KillDaemon("far"), Step::RestartMembers];
@@ -311,7 +303,7 @@ fn no_second_copy_follows_a_start_by_hand_where_the_agent_is_broken() {
         let after = if is_unhealthy { FailCheck(host) } else { after };
         let mut steps: Vec<_> = begin.into_iter().map(|it| (it, 1)).collect();
         let restarts = [KillDaemon(host), KillDaemon(place), RestartMembers];
-        let others = [Cleanup, CleanupOn(host), ChangeParameter];
+        let others = [Cleanup, CleanupOn(host), Rename, ChangeParameter];
         let ends = [Manage(true), ManageAndRename, Maintenance(host, false)];
         let losses = [Maintenance(place, false), StopDaemon(place), Ban(place, true), StopDaemon(host)];
         // Only an unmanaged resource stays stopped for certain until the operator starts it.

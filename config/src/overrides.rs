@@ -69,12 +69,17 @@ impl Protection {
         }
     }
 
-    /// Describes the begin or the end of the protection.
+    /// Describes the begin or the end of these protections.
     #[must_use]
-    pub fn describe(&self, begins: bool) -> String {
-        let subject = self.resource().map_or("the cluster", ResourceId::as_str);
-        let state = if matches!(self, Protection::Unmanaged(_)) { "unmanaged" } else { "in maintenance mode" };
-        format!("{subject} is {}{state}", if begins { "" } else { "no longer " })
+    pub fn describe(all: &[Protection], begins: bool) -> String {
+        let kinds = all.chunk_by(|one, next| std::mem::discriminant(one) == std::mem::discriminant(next));
+        let describe = |same: &[Protection]| {
+            let names = Vec::from_iter(same.iter().map(|it| it.resource().map_or("the cluster", ResourceId::as_str)));
+            let (verb, end) = (if same.len() == 1 { "is" } else { "are" }, if begins { "" } else { "no longer " });
+            let state = if matches!(same[0], Protection::Unmanaged(_)) { "unmanaged" } else { "in maintenance mode" };
+            format!("{} {verb} {end}{state}", names.join(", "))
+        };
+        Vec::from_iter(kinds.map(describe)).join("; ")
     }
 }
 

@@ -128,15 +128,15 @@ mod tests {
             assert_eq!(format!("{file:?}"), format!("{:?}", (!rest.is_empty()).then(|| change(rest))), "{line}");
             assert_eq!(api::join_names(begin.iter().chain(&end)).replace(" unmanaged", ""), expected, "{line}");
         };
-        check(Unmanage, "g", "", "a is, b is, g is");
+        check(Unmanage, "g", "", "a, b, g are");
         check(Unmanage, "a typo", "typo", "a is");
-        check(Manage, "a", "", "a is no longer, g is no longer");
+        check(Manage, "a", "", "a, g are no longer");
         check(Manage, "c", "c", "c is no longer");
         check(SetMeta, "a is-managed=false priority=1", "a priority=1", "a is");
         check(SetMeta, "a maintenance=true", "", "a is in maintenance mode");
         check(SetMeta, "a maintenance=false", "a maintenance=false", "");
         check(UpdateResource, "a managed=false", "a managed=false", "");
-        check(UpdateResource, "b meta managed=", "", "b is no longer, g is no longer");
+        check(UpdateResource, "b meta managed=", "", "b, g are no longer");
         check(SetProperties, "maintenance-mode=yes", "", "the cluster is in maintenance mode");
         check(SetProperties, "maintenance-mode=maybe", "maintenance-mode=maybe", "");
         check(UnsetProperties, "maintenance-mode x", "x", "the cluster is no longer in maintenance mode");

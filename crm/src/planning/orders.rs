@@ -71,21 +71,28 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
         let (id, enough) = (ActionId(*place), action.enough);
         actions.push(Action { id, cause, kind, after, enough });
     }
-    repeat_early_probes(situation, facts, &mut actions);
+    probe_before_starts(situation, facts, &mut actions);
     let graph = Graph { actions };
     // A graph that contains only marks counts as empty.
     AuditedPlan { schedule, graph: if graph.is_empty() { Graph::default() } else { graph }, waits, refused }
 }
 
-/// Adds a probe directly before each start on a node whose probe was [early](cib::History::was_probed_early). If it
-/// fails again, the transition ends.
-fn repeat_early_probes(situation: &Situation<'_>, facts: &Facts<'_>, actions: &mut Vec<Action>) {
+/// Adds a probe directly before each start on a node whose probe was [early](cib::History::was_probed_early), or had
+/// other commands. If it cannot run, the transition ends. A start with a mistyped path would need a stop, which fails
+/// too and gets the node fenced. In a roll-out, only a failed start protects the other instances.
+fn probe_before_starts(situation: &Situation<'_>, facts: &Facts<'_>, actions: &mut Vec<Action>) {
     for at in 0..actions.len() {
-        let Some(Operation { resource, node, name: OperationName::Start, .. }) = performed(&actions[at].kind) else {
+        let Some(Operation { resource, node, agent, name: OperationName::Start, .. }) = performed(&actions[at].kind)
+        else {
             continue;
         };
         let is_probe = |it: &Operation| it.is_probe() && it.resource == *resource && it.node == *node;
-        if !situation.cib.history(node, resource).is_some_and(History::was_probed_early)
+        let has_other_commands = |it: &History| {
+            matches!(agent, config::AgentRef::Command(_))
+                && it.started.as_ref().is_some_and(|it| it.agent != *agent)
+                && cib::roll_out_of(situation.cib, resource).is_none()
+        };
+        if !situation.cib.history(node, resource).is_some_and(|it| it.was_probed_early() || has_other_commands(it))
             || actions.iter().filter_map(|it| performed(&it.kind)).any(is_probe)
         {
             continue;

@@ -146,7 +146,14 @@ impl Cib {
         let started = std::mem::take(&mut self.status.started);
         let waiting = self.durable.new_resources.iter().map(|name| renames.get(name).unwrap_or(name));
         let waiting = waiting.filter(|name| !started.contains(*name) && self.config.resources.contains_key(*name));
-        self.durable.new_resources = waiting.cloned().chain(before.with_names(renames).new_in(&self.config)).collect();
+        let changed = before.with_names(renames).new_in(&self.config);
+        self.durable.new_resources = waiting.chain(&changed).cloned().collect();
+        // The file may have corrected a path.
+        for name in &changed {
+            let lacks_agent =
+                |it: &History| !it.may_run() && it.last_record().is_some_and(|it| it.report.cannot_check());
+            self.select_instances(name, lacks_agent).iter().for_each(|(node, id)| self.probe_again(node, id));
+        }
     }
 
     /// Updates `definitions` after a change of the cluster file or of the removed resources.

@@ -119,6 +119,10 @@ impl Cib {
         }
         for (node, id) in before.difference(&now) {
             self.probe_again(node, id);
+            // The agent may be back. Otherwise only an operator could end the failure that its absence has caused.
+            if self.mark(id, node) == Some(Mark::Failed) && self.stays_online(node) {
+                self.existing_history(node, id).clear_results(id);
+            }
             self.settle_roles(id);
         }
         self.probe_maintenance_nodes(None);
@@ -284,7 +288,11 @@ impl Cib {
             && (!is_promotable || self.has_primaries(id))
     }
 
-    fn select_instances(&self, id: &ResourceId, is_selected: fn(&History) -> bool) -> Vec<(NodeId, ResourceId)> {
+    pub(crate) fn select_instances(
+        &self,
+        id: &ResourceId,
+        is_selected: fn(&History) -> bool,
+    ) -> Vec<(NodeId, ResourceId)> {
         let all = self.status.nodes.histories_of(id.base_name());
         all.filter(|(.., it)| is_selected(it)).map(|(node, id, _)| (node.clone(), id.clone())).collect()
     }

@@ -522,7 +522,7 @@ impl History {
     /// Deletes failures and all results, so that a probe follows. Returns `true` if there were any. A running service
     /// counts as running until then. While an order is changing the state of the service, its results are kept: nothing
     /// better is known.
-    fn clear_results(&mut self, resource: &ResourceId) -> bool {
+    pub(super) fn clear_results(&mut self, resource: &ResourceId) -> bool {
         (self.setbacks, self.notification_error) = (FailureSeries::default(), None);
         self.kept_since_ms = self.changed_ms().filter(|_| self.activity() == Activity::Active);
         let known = self.clear_failures() || !self.records.is_empty();

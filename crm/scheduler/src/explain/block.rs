@@ -94,7 +94,9 @@ impl Explainer<'_, '_> {
             (Some("maintenance"), None) => {
                 ("it is in maintenance mode (`maintenance`)", Some(self.manage_resource(resource)))
             }
-            (Some("is-managed"), None) => ("`managed` is false", Some(self.manage_resource(resource))),
+            (Some("is-managed"), None) => {
+                ("a command or `managed = false` has set this", Some(self.manage_resource(resource)))
+            }
             (Some(why), None) => (why, None),
             (None, None) if !self.facts.options.fencing_possible => (
                 "fencing is enabled, but there is no fence device",

@@ -86,7 +86,11 @@ fn what_stays_because_something_unmanaged_runs_on_top_of_it_says_so() {
     assert_eq!(disk.decision, "stays on a");
     let block = disk.block.as_ref().expect("something keeps it there");
     assert_eq!(block.because, "it stays on a as long as db runs there, which has to stop before it");
-    assert!(block.line().contains("db: it is unmanaged: `managed` is false"), "{}", block.line());
+    assert!(
+        block.line().contains("db: it is unmanaged: a command or `managed = false` has set this"),
+        "{}",
+        block.line()
+    );
 }
 
 /// A promotable database clone, and an address that runs with the promoted instance.

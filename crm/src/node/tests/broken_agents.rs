@@ -603,6 +603,34 @@ fn a_node_that_lacked_the_agent_before_an_unmanaged_period_needs_no_confirmation
 }
 
 #[test]
+fn an_agent_that_was_missing_for_a_while_is_probed_when_it_is_managed_again() {
+    use Step::*;
+    let reinstalled =
+        [Manage(false), StopByHand, Break("alpha", NOT_FOUND), Maintenance("alpha", true), Repair("alpha")];
+    for last in [StopByHand, StartByHand("beta")] {
+        let ends = [last, Maintenance("alpha", false), Manage(true)];
+        let (scenario, note) = Scenario::after(&[&reinstalled[..], &ends].concat());
+        let is_disturbed = scenario.cluster.calls.contains_key("stop web on beta");
+        assert!(scenario.cluster.running.len() == 1 && !is_disturbed, "{note}\n{}", scenario.cluster.last_events(40));
+    }
+}
+
+#[test]
+fn mistyped_commands_get_no_node_fenced() {
+    let web = |path: &str| format!("[resources.web]\nstart = '{path}'\nstop = '{path}'\ncheck = '{path}'\n");
+    let mut cluster = Cluster::idle(THREE, &web("ctl"));
+    cluster.answers.extend(["check web", "start web"].map(|it| (it.to_owned(), NOT_FOUND)));
+    cluster.request("beta", apply(&file(THREE, &web("clt"))));
+    cluster.pass_with_losses(Duration::from_secs(5));
+    assert!(cluster.fenced.is_empty() && cluster.running.is_empty(), "{}", cluster.last_events(40));
+    assert_eq!(cluster.ordered("beta", "stop"), 1, "{}", cluster.last_events(40));
+    cluster.answers.clear();
+    cluster.change_file("beta", &web("ctl"));
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(cluster.running.len(), 1, "{}", cluster.last_events(40));
+}
+
+#[test]
 fn a_service_that_has_failed_everywhere_is_probed_on_nodes_in_maintenance() {
     for is_started in [true, false] {
         let (mut scenario, _) = Scenario::after(&[Step::Maintenance("gamma", true)]);

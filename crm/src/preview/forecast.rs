@@ -96,7 +96,7 @@ impl<'a> Forecast<'a> {
             plan.steps.iter().try_for_each(|it| self.trial.apply(it, None))?;
             self.count += 1;
             if plan.steps.is_some() || self.count == 1 {
-                self.add_turns();
+                self.add_turns(&plan);
             }
             if self.count > MAX_TRANSITIONS {
                 return Ok(plan);
@@ -129,11 +129,14 @@ impl<'a> Forecast<'a> {
     }
 
     /// Records the losses and the observation of the turns in which instances restart now.
-    fn add_turns(&mut self) {
+    fn add_turns(&mut self, plan: &Schedule) {
         let situation = self.trial.situation();
         let (clones, mut longest_ms) = (LazyCell::new(|| planning::read_clones(&situation)), None);
         let turns = situation.cib.durable.roll_outs.iter();
-        let turns = turns.filter(|(_, it)| it.is_busy() && it.stage == RollOutStage::Restarting);
+        // A turn whose stop waits for a job counts as blocked, but the forecast ends that job next.
+        let ends_job = plan.waits.all().any(|it| matches!(it, Wait::Job(..)));
+        let turns = turns
+            .filter(|(_, it)| (it.is_busy() || ends_job && it.is_running()) && it.stage == RollOutStage::Restarting);
         for (name, it, clone) in turns.filter_map(|(name, it)| Some((name, it, clones.get(name)?))) {
             self.found.outages.extend(outages_of_turn(&situation, name, clone, it));
             longest_ms = longest_ms.max(Some(if it.is_proven { 0 } else { clone.min_healthy_ms }));

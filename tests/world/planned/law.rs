@@ -4,7 +4,7 @@ use super::agent::{Place, Services};
 use super::command::Command;
 use super::file::{APP, DATA, PlannedFile, Release, SERVICES, address_of, host_name};
 use crate::checks::{Verdict, Violation};
-use api::control::{ControlRequest, Preview, RebootAction};
+use api::control::{ControlRequest, Outage, Preview, RebootAction};
 use api::risk::RiskKind;
 use api::summary::Summary;
 use cluster_files::Action;
@@ -85,6 +85,10 @@ impl Announced {
             }
             self.outages
                 .extend(preview.outages.iter().filter(|_| !is_reboot).filter_map(|it| service_number(&it.resource)));
+            // A new member of the group restarts all instances, so no node is left for the address.
+            let is_total =
+                |it: &Outage| service_number(&it.resource) == Some(APP) && it.because == "all restart at once";
+            self.outages.extend(preview.outages.iter().any(is_total).then_some(address_of(APP)));
             self.ends_job |= !is_reboot && !preview.jobs.is_empty() && services.job.is_some();
         }
         if let ControlRequest::Override { edit: api::OverrideEdit::TargetRole { resource, role: Some(_) } } =

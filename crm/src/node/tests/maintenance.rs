@@ -329,6 +329,20 @@ fn a_recurring_monitor_with_the_old_definition_replaces_no_probe() {
 }
 
 #[test]
+fn a_paused_roll_out_starts_no_instance_next_to_one_that_was_restarted_by_hand() {
+    let mut it = Scenario::with("many", "monitor = '1s'\n[clones.all]\nresource = 'many'", true, &[Manage]);
+    it.cluster.failing.insert("start many".to_owned());
+    it.take(ChangeAndManage);
+    it.cluster.failing.clear();
+    it.apply_file(false);
+    it.cluster.running.retain(|(host, _)| host.as_str() != "gamma");
+    it.cluster.running.insert((node("gamma"), "many--web1".to_owned()));
+    it.take(Manage);
+    assert!(it.cluster.disks[&node("beta")].roll_outs.values().any(cib::RollOut::has_failed));
+    assert_eq!(it.copies().iter().filter(|it| it.ends_with("gamma")).count(), 1, "{:?}", it.copies());
+}
+
+#[test]
 fn the_first_crash_after_an_unmanaged_period_is_a_failure() {
     let mut it = Scenario::with("web", "monitor = '1s'", false, &[Manage, StopByHand]);
     assert_eq!(it.cluster.summary("beta").failures.len(), 1);

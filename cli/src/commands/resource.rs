@@ -306,7 +306,11 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
 /// Returns the result of a command that removes an obstacle for a resource, but does not enable it.
 fn runs_unless_disabled(status: &Summary, resource: &ResourceId) -> ExpectedResult {
     let parts = Vec::from_iter(status.resources.iter().filter(|it| it.has_name(resource)));
-    if parts.is_empty() || parts.iter().any(|it| !it.disabled && it.managed) {
+    if parts.iter().map(|it| it.managed).max() == Some(false) {
+        // An operator may have stopped it by hand.
+        return ExpectedResult::Less;
+    }
+    if parts.is_empty() || parts.iter().any(|it| !it.disabled) {
         return ExpectedResult::Runs(resource.clone());
     }
     ExpectedResult::Changed { names: parts.iter().map(|it| it.name.to_string()).collect(), stops_others: false }

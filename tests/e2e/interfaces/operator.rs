@@ -244,6 +244,8 @@ pub fn start_by_hand_with_other_parameters() -> Result<(), String> {
             "test ! -e stopped && ! ls up.*",
             "paceline resource cleanup web --on alpha --confirm-stopped --wait",
             "rm gone.one && paceline resource update web F=one --wait",
+            "paceline resource unmanage web --wait && rm up.* && paceline resource cleanup web --wait",
+            "! ls up.* && paceline resource manage web --wait",
             "paceline wait web started && paceline resource unmanage web --wait && mv up.one.alpha up.one.gamma",
             "paceline resource cleanup web --wait && paceline resource update web F=two --wait; paceline resource manage web --wait --yes",
             "paceline resource move web alpha --wait && test \"$(ls up.*)\" = up.two.alpha && paceline resource clear web",

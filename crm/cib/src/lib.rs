@@ -150,7 +150,8 @@ pub struct Durable {
     /// Resources that left the cluster file and may still run, oldest file first.
     #[serde(default)]
     pub removed: Vec<RemovedResources>,
-    /// Primitives that the cluster file has added or redefined, and those of earlier files that had not started by then.
+    /// Primitives that the cluster file has added or redefined, and those of earlier files that had not started by
+    /// then.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub new_resources: BTreeSet<ResourceId>,
     /// Names under which agents know renamed resources.

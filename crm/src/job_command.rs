@@ -4,11 +4,7 @@ use api::JobEnd;
 use cib::MAX_JOB_OUTPUT;
 use config::{Job, NodeId, mask_line, secrets_in_line};
 use resource_agents::{CallOutput, Exit, Invocation, InvocationResult, LeftoverPolicy, reason_of, redact_values};
-use std::path::PathBuf;
 use std::time::Duration;
-
-/// Directories of `runuser`.
-const DIRECTORIES: [&str; 4] = ["/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
 /// Time from SIGTERM to SIGKILL.
 pub(crate) const GRACE_PERIOD: Duration = Duration::from_secs(10);
@@ -72,19 +68,8 @@ fn last_output(finished: &InvocationResult) -> String {
 
 /// Returns the invocation that runs the command of a job.
 pub(crate) fn job_invocation(job: &Job, node: &NodeId) -> Invocation {
-    let (program, args) = match &job.user {
-        None => ("/bin/sh", vec!["-c".to_owned(), job.run.clone()]),
-        // Unlike `-c`, this option creates no session, so the command can be killed with its process group.
-        Some(user) => {
-            ("runuser", vec!["--shell=/bin/sh".to_owned(), format!("--session-command={}", job.run), user.clone()])
-        }
-    };
     let env = [("PACELINE_JOB", job.name.as_str()), ("PACELINE_NODE", node.as_str())];
     let env = env.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
-    Invocation {
-        search: DIRECTORIES.map(PathBuf::from).into(),
-        env,
-        lasting: LeftoverPolicy::KilledWithIt,
-        ..Invocation::new(program, args, job.timeout)
-    }
+    let (user, lasting) = (job.user.clone(), LeftoverPolicy::KilledWithIt);
+    Invocation { env, user, lasting, ..Invocation::shell(&job.run, job.timeout) }
 }

@@ -28,6 +28,8 @@ pub struct Invocation {
     pub args: Vec<String>,
     /// Environment variables. The runner adds `PATH`, `LANG` and its own ones; the daemon's are not inherited.
     pub env: BTreeMap<String, String>,
+    /// Name of the user that runs the program; `None` for that of the daemon. `env` is set only after the change.
+    pub user: Option<String>,
     /// Text for standard input, which is otherwise empty.
     pub stdin: Option<String>,
     /// Time after which the whole process group is killed.
@@ -45,6 +47,7 @@ impl Invocation {
             search: Vec::new(),
             args,
             env: BTreeMap::new(),
+            user: None,
             stdin: None,
             timeout,
             lasting: LeftoverPolicy::Free,
@@ -64,7 +67,7 @@ pub enum LeftoverPolicy {
     /// Remaining processes continue, and nothing keeps track of them.
     #[default]
     Free,
-    /// Like `Free`, but a timeout or a cancellation also kills the processes that have left the process group.
+    /// Like `Free`, but in a control group of its own. A timeout or a cancellation kills all of its processes.
     KilledWithIt,
     /// Remaining processes belong to this resource.
     Kept(ResourceId),
@@ -90,6 +93,7 @@ impl fmt::Debug for Invocation {
             .field("search", &self.search)
             .field("args", &self.args)
             .field("env", &env)
+            .field("user", &self.user)
             .field("stdin", &self.stdin.as_ref().map(|text| format!("{} bytes", text.len())))
             .field("timeout", &self.timeout)
             .field("lasting", &self.lasting)

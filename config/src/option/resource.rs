@@ -363,7 +363,7 @@ const PROGRAM: [Opt; 3] = [
         "user",
         ValueKind::Text,
         OptionDefault::Unset("the user of the daemon, which is root"),
-        "User that runs the program.",
+        "User that runs the program and its `check`.",
     ),
     Opt::new(
         "env",

@@ -4,8 +4,12 @@
 //! Therefore a file records each invocation while it runs. The invocation and all processes that it starts carry the
 //! name of this file in their environment. A starting daemon kills the processes of all recorded invocations before it
 //! joins its cluster. Services whose start had finished are not recorded and continue.
+//!
+//! Any process can put a mark into its environment. This can get it killed, but must not keep the daemon from starting.
 
-use nix::sys::signal::{Signal, kill};
+use crate::service::ProcessIdentity;
+use crate::service::cgroup::{directory_of, group_directory, group_pids, kill_group, own_directory, remove_group};
+use nix::sys::signal::Signal;
 use nix::unistd::{Pid, getpgid};
 use std::collections::BTreeSet;
 use std::fs;
@@ -18,6 +22,9 @@ pub(crate) const MARK: &str = "PACELINE_INVOCATION";
 
 /// Timeout for killed processes to exit.
 const KILL_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Maximum number of searches for marked processes. If there are still new ones, a process without a mark starts them.
+const KILL_ROUNDS: usize = 10;
 
 /// Records of running invocations.
 #[derive(Clone, Debug)]
@@ -104,55 +111,53 @@ impl Drop for InvocationRecord {
     }
 }
 
-/// Kills all processes with one of these marks, and waits for their end.
+/// Kills all processes of the invocations with these marks, and waits for their end.
 pub(crate) fn kill_marked(marks: &BTreeSet<String>) -> Result<usize, LeftoverError> {
-    let deadline = Instant::now() + KILL_TIMEOUT;
-    let mut all = BTreeSet::new();
-    loop {
-        let alive = marked_processes(MARK, marks);
+    let (deadline, mut killed) = (Instant::now() + KILL_TIMEOUT, 0);
+    let groups: Vec<_> = marks.iter().filter_map(|mark| group_directory(mark)).collect();
+    for _ in 0..KILL_ROUNDS {
+        let mut alive = invocation_processes(None, marks);
+        groups.iter().for_each(|group| kill_group(group));
         if alive.is_empty() {
-            return Ok(all.len());
+            break;
         }
-        if Instant::now() > deadline {
-            return Err(LeftoverError::Undead(alive));
+        killed += alive.len();
+        alive.iter().for_each(|it| it.signal(Signal::SIGKILL));
+        while !alive.is_empty() {
+            std::thread::sleep(Duration::from_millis(5));
+            alive.retain(|it| it.is_alive());
+            if !alive.is_empty() && Instant::now() > deadline {
+                return Err(LeftoverError::Undead(alive.iter().map(|it| it.pid).collect()));
+            }
         }
-        for pid in &alive {
-            // The process may have ended in the meantime.
-            let _ = kill(Pid::from_raw(*pid), Signal::SIGKILL);
-        }
-        all.extend(alive);
-        std::thread::sleep(Duration::from_millis(5));
     }
+    // An empty group that remains does no harm.
+    groups.iter().for_each(|group| _ = remove_group(group));
+    Ok(killed)
 }
 
-/// Returns the processes that have one of these marks in the environment variable `name`. Zombies are not included,
-/// because they have no environment.
-pub(crate) fn marked_processes(name: &str, marks: &BTreeSet<String>) -> BTreeSet<i32> {
-    all_processes().filter(|pid| has_mark(*pid, name, marks)).collect()
+/// Returns the processes that have one of these marks in the environment variable `name`.
+pub(crate) fn marked_processes(name: &str, marks: &BTreeSet<String>) -> Vec<ProcessIdentity> {
+    ProcessIdentity::all().filter(|it| has_mark(*it, name, marks)).collect()
 }
 
-/// Returns the processes that are in the group of an invocation or have its mark, without zombies. `runuser` is left
-/// out: two seconds after a signal, it would kill its child.
-pub(crate) fn invocation_processes(group: Option<u32>, mark: Option<String>) -> Vec<Pid> {
-    let (group, marks) = (group.map(|it| Pid::from_raw(it.cast_signed())), mark.into_iter().collect());
-    let is_its =
-        |&pid: &Pid| getpgid(Some(pid)).is_ok_and(|it| Some(it) == group) || has_mark(pid.as_raw(), MARK, &marks);
-    let counts = |stat: String| !stat.contains(") Z ") && !stat.contains(" (runuser) ");
-    let all = all_processes().map(Pid::from_raw).filter(is_its);
-    all.filter(|pid| fs::read_to_string(format!("/proc/{pid}/stat")).is_ok_and(counts)).collect()
+/// Returns the processes that are in the process `group`, have one of these marks, or are in the control group of one.
+pub(crate) fn invocation_processes(group: Option<u32>, marks: &BTreeSet<String>) -> Vec<ProcessIdentity> {
+    let inside: BTreeSet<_> =
+        marks.iter().filter_map(|it| group_directory(it)).flat_map(|it| group_pids(&it)).collect();
+    let is_in_group =
+        |pid| group.is_some_and(|it| getpgid(Some(Pid::from_raw(pid))) == Ok(Pid::from_raw(it.cast_signed())));
+    ProcessIdentity::all()
+        .filter(|it| inside.contains(&it.pid) || is_in_group(it.pid) || has_mark(*it, MARK, marks))
+        .collect()
 }
 
-fn all_processes() -> impl Iterator<Item = i32> {
-    fs::read_dir("/proc").into_iter().flatten().filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok())
-}
-
-fn has_mark(pid: i32, name: &str, marks: &BTreeSet<String>) -> bool {
-    let Ok(environment) = fs::read(format!("/proc/{pid}/environ")) else { return false };
-    environment.split(|byte| *byte == 0).any(|variable| {
-        let text = std::str::from_utf8(variable).ok();
-        let mark = text.and_then(|text| text.strip_prefix(name)?.strip_prefix('='));
-        mark.is_some_and(|mark| marks.contains(mark))
-    })
+/// Returns `true` if a process has one of these marks, and also the user or the control group of this daemon.
+fn has_mark(process: ProcessIdentity, name: &str, marks: &BTreeSet<String>) -> bool {
+    let is_inside =
+        || own_directory().is_none_or(|own| directory_of(process.pid).is_some_and(|it| it.starts_with(own)));
+    let is_mark = |variable: &str| variable.split_once('=').is_some_and(|it| it.0 == name && marks.contains(it.1));
+    (process.has_own_user() || is_inside()) && process.read("environ").split('\0').any(is_mark)
 }
 
 #[cfg(test)]

@@ -5,14 +5,14 @@
 //! a invocation times out, is cancelled or is refused, its whole process group is killed.
 
 use crate::leftover::{InvocationRecords, LeftoverError, MARK, invocation_processes, kill_marked};
-use crate::program;
+use crate::program::{self, Context};
 use crate::scan::is_program;
 use crate::secret::Secrets;
 use crate::service::EscapedProcesses;
-use crate::service::cgroup::ServiceGroup;
+use crate::service::cgroup::{ServiceGroup, create_group, remove_when_empty};
 use crate::tail::OutputTail;
 use config::ResourceId;
-use nix::sys::signal::{Signal, kill, killpg};
+use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 use resource_agents::{Exit, ExitCodes, Invocation, InvocationResult, LeftoverPolicy, Outcome, StartError};
 use std::collections::BTreeMap;
@@ -206,6 +206,12 @@ pub async fn run(invocation: Invocation, options: &RunnerOptions) -> InvocationR
     run_recorded(invocation, options, |_| {}, never).await
 }
 
+/// Like [`run`], but in this context, and without a record.
+pub(crate) async fn run_in(invocation: Invocation, context: &Context) -> InvocationResult {
+    let (_keep, never) = oneshot::channel();
+    run_with_secrets(invocation, context, never, None).await
+}
+
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     // No change under these locks is left unfinished, so the values are valid even after a panic elsewhere.
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
@@ -231,8 +237,12 @@ async fn run_recorded(
             return empty_result(Exit::NotStarted(StartError::Other(why)), Instant::now());
         }
     };
+    let mut context = Context { env: options.env.clone(), group: None };
     if let Some((name, mark)) = note.as_ref().map(|note| note.environment()) {
-        invocation.env.insert(name.to_owned(), mark.to_owned());
+        context.env.insert(name.to_owned(), mark.to_owned());
+        if invocation.lasting == LeftoverPolicy::KilledWithIt {
+            context.group = create_group(mark);
+        }
         marked(mark);
     }
     if invocation.program == std::path::Path::new(resource_agents::ocf::OWN_PROGRAM) && invocation.search.is_empty() {
@@ -247,13 +257,13 @@ async fn run_recorded(
     let group = match &lasting {
         // Without this check, the shell would hide why a program cannot be started.
         LeftoverPolicy::Kept(resource) if is_program(&invocation.program) => match open(resource) {
-            Some(group) => return run_start(&invocation, &group, options, ended).await,
+            Some(group) => return run_start(&invocation, &group, &context, ended).await,
             None => None,
         },
         LeftoverPolicy::Ended(resource, _) => open(resource).inspect(ServiceGroup::release_scopes),
         _ => None,
     };
-    let mut finished = run_with_secrets(invocation, &options.env, ended, None).await;
+    let mut finished = run_with_secrets(invocation, &context, ended, None).await;
     let is_over =
         |codes: ExitCodes| matches!(finished.exit, Exit::Code(code) if codes.iter().any(|it| it.contains(&code)));
     match &lasting {
@@ -267,8 +277,10 @@ async fn run_recorded(
             }
         }
         LeftoverPolicy::Checked(resource, codes) if is_over(codes) => {
-            if let Some(pid) = identify(resource).and_then(|(mark, escaped)| ServiceGroup::first_pid(&mark, &escaped)) {
-                let why = format!("the agent does not find the service, but process {pid} of its start still runs");
+            if let Some(left) =
+                identify(resource).and_then(|(mark, escaped)| ServiceGroup::find(mark, escaped)?.remaining())
+            {
+                let why = format!("the agent does not find the service, but processes of its start still run ({left})");
                 finished.exit = Exit::Reported(Outcome::Error, why);
             }
         }
@@ -286,6 +298,9 @@ async fn run_recorded(
         }
         _ => {}
     }
+    if let Some(group) = context.group {
+        tokio::spawn(remove_when_empty(group));
+    }
     drop(note);
     finished
 }
@@ -294,10 +309,11 @@ async fn run_recorded(
 async fn run_start(
     start: &Invocation,
     group: &ServiceGroup,
-    options: &RunnerOptions,
+    context: &Context,
     ended: oneshot::Receiver<Ending>,
 ) -> InvocationResult {
-    let mut finished = run_with_secrets(group.wrap_start(start), &options.env, ended, Some(group)).await;
+    let mut finished =
+        run_with_secrets(group.wrap_start(start), &group.context(&context.env), ended, Some(group)).await;
     // A shell reports the signal that has killed its child as 128 and the number.
     if let Exit::Code(code @ 129..=159) = finished.exit {
         finished.exit = Exit::Signal(code - 128);
@@ -314,9 +330,9 @@ fn group_mark(notes: &InvocationRecords, resource: &ResourceId) -> String {
 }
 
 /// Runs an invocation after replacing its references to secrets. `group` has the processes that it starts.
-pub(crate) async fn run_with_secrets(
+async fn run_with_secrets(
     mut invocation: Invocation,
-    base: &BTreeMap<String, String>,
+    context: &Context,
     ended: oneshot::Receiver<Ending>,
     group: Option<&ServiceGroup>,
 ) -> InvocationResult {
@@ -329,7 +345,7 @@ pub(crate) async fn run_with_secrets(
     };
     match secrets {
         Ok(secrets) => {
-            let finished = run_process(invocation, base, started, deadline, ended, group).await;
+            let finished = run_process(invocation, context, started, deadline, ended, group).await;
             let (stdout, stderr) = (secrets.mask_in(finished.stdout), secrets.mask_in(finished.stderr));
             InvocationResult { stdout, stderr, ..finished }
         }
@@ -340,17 +356,18 @@ pub(crate) async fn run_with_secrets(
 
 async fn run_process(
     invocation: Invocation,
-    base: &BTreeMap<String, String>,
+    context: &Context,
     started: Instant,
     deadline: Instant,
     mut ended: EndRequest,
     group: Option<&ServiceGroup>,
 ) -> InvocationResult {
     let stdin = invocation.stdin.clone();
-    let job_mark = invocation.env.get(MARK).filter(|_| invocation.lasting == LeftoverPolicy::KilledWithIt).cloned();
-    let base = base.clone();
+    let job_mark = context.env.get(MARK).filter(|_| invocation.lasting == LeftoverPolicy::KilledWithIt).cloned();
+    // Another user could keep thousands of outputs open, and flood them.
+    let (context, drains) = (context.clone(), invocation.user.is_none());
     // The start runs on a thread of its own, because a hanging file system may block it.
-    let mut spawning = tokio::task::spawn_blocking(move || program::start_program(&invocation, &base));
+    let mut spawning = tokio::task::spawn_blocking(move || program::start_program(&invocation, &context, None));
     let mut unwanted = None;
     let spawned = tokio::select! {
         spawned = &mut spawning => Ok(spawned),
@@ -362,7 +379,7 @@ async fn run_process(
     match (spawned, unwanted) {
         // On a busy host, the program may have worked for a while before its start is reported.
         (Ok(Ok(Ok(child))), unwanted) => {
-            WatchedChild::new(child, stdin).watch(started, deadline, ended, unwanted, job_mark, group).await
+            WatchedChild::new(child, stdin, drains).watch(started, deadline, ended, unwanted, job_mark, group).await
         }
         (Ok(Ok(Err(why))), None) => empty_result(Exit::NotStarted(why), started),
         (Ok(Err(error)), None) => empty_result(Exit::NotStarted(StartError::Other(error.to_string())), started),
@@ -441,26 +458,27 @@ struct WatchedChild {
     feeding: Option<Pin<Box<dyn Future<Output = ()> + Send>>>,
     stdout: OutputReader<ChildStdout>,
     stderr: OutputReader<ChildStderr>,
+    /// Set if outputs that remain open after the end of the child are read further. Otherwise they are closed.
+    drains: bool,
 }
 
 impl WatchedChild {
-    fn new(mut child: Child, stdin: Option<String>) -> WatchedChild {
+    fn new(mut child: Child, stdin: Option<String>, drains: bool) -> WatchedChild {
         let feeding =
             child.stdin.take().zip(stdin).map(|(pipe, text)| Box::pin(write_stdin(pipe, text)) as Pin<Box<_>>);
         let (stdout, stderr) = (OutputReader::new(child.stdout.take()), OutputReader::new(child.stderr.take()));
-        WatchedChild { child, feeding, stdout, stderr }
+        WatchedChild { child, feeding, stdout, stderr, drains }
     }
 
     /// Sends SIGTERM to all processes, and waits for their end. A shell often ends before the program that it runs.
     async fn terminate(&mut self, GracePeriod { until, mark, mut cut }: GracePeriod) {
         let group = self.child.id();
         let find = || {
-            let mark = mark.clone();
-            tokio::task::spawn_blocking(move || invocation_processes(group, mark))
+            let marks = mark.iter().cloned().collect();
+            tokio::task::spawn_blocking(move || invocation_processes(group, &marks))
         };
         let ended = async {
-            // A process may have ended in the meantime.
-            find().await.into_iter().flatten().for_each(|pid| _ = kill(pid, Signal::SIGTERM));
+            find().await.into_iter().flatten().for_each(|it| it.signal(Signal::SIGTERM));
             while find().await.is_ok_and(|left| !left.is_empty()) {
                 tokio::time::sleep(GRACE_INTERVAL).await;
             }
@@ -527,7 +545,7 @@ impl WatchedChild {
                 exit
             }
         };
-        let (stdout, stderr) = (self.stdout.read_rest(), self.stderr.read_rest());
+        let (stdout, stderr) = (self.stdout.read_rest(self.drains), self.stderr.read_rest(self.drains));
         InvocationResult { exit, stdout, stderr, elapsed: started.elapsed() }
     }
 }
@@ -567,8 +585,8 @@ impl<P: AsyncRead + AsFd + Unpin + Send + 'static> OutputReader<P> {
     }
 
     /// Reads what is available without waiting, and returns the end of the whole output. If a process still holds the
-    /// output open, later output is read and discarded in the background.
-    fn read_rest(mut self) -> String {
+    /// output open, `drains` reads and discards later output in the background.
+    fn read_rest(mut self, drains: bool) -> String {
         let mut taken = 0;
         while let Some(pipe) = self.pipe.as_ref().filter(|_| taken < FINAL_READ_LIMIT) {
             // Reading does not block, because tokio has made the pipe non-blocking.
@@ -583,7 +601,7 @@ impl<P: AsyncRead + AsFd + Unpin + Send + 'static> OutputReader<P> {
                 Err(_) => self.pipe = None,
             }
         }
-        if let Some(pipe) = self.pipe {
+        if let Some(pipe) = self.pipe.filter(|_| drains) {
             discard_output(pipe, self.chunk);
         }
         self.tail.into_text()

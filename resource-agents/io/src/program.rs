@@ -1,6 +1,11 @@
-//! Starts the program of an invocation: finds the file, sets the environment and explains errors.
+//! Starts every agent, program, check, command and job: finds the file, joins the control group, changes the user,
+//! and only then sets the variables.
+//!
+//! Small programs do these steps. If the child of the daemon changed its user before `exec`, that user could stop it
+//! with a signal while it still has the sockets and locks of the daemon.
 
 use nix::errno::Errno;
+use nix::unistd::User;
 use resource_agents::ocf::OWN_PROGRAM;
 use resource_agents::{Invocation, LeftoverPolicy, StartError};
 use std::collections::BTreeMap;
@@ -17,24 +22,60 @@ pub(crate) const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:
 const BUSY_RETRIES: u32 = 20;
 const BUSY_PAUSE: Duration = Duration::from_millis(10);
 
-/// Starts the invocation's program in a process group of its own. Blocks as long as the file system does.
-pub(crate) fn start_program(invocation: &Invocation, base: &BTreeMap<String, String>) -> Result<Child, StartError> {
+/// Shell script that joins the control group in `$0`, and executes its arguments.
+const JOIN_SCRIPT: &str = r#"echo 0 >"$0/cgroup.procs" || exit 125; exec "$@""#;
+
+/// Environment variable with the commands that set the variables of a user. It has no effect on other programs, and
+/// other users cannot read it, as they could read arguments.
+const EXPORTS: &str = "PACELINE_EXPORTS";
+
+/// Shell script that runs [`EXPORTS`], and executes its arguments.
+const EXPORT_SCRIPT: &str = r#"eval "unset PACELINE_EXPORTS; $PACELINE_EXPORTS"; exec "$@""#;
+
+/// Settings that the daemon adds to an invocation. Unlike the invocation's own, root can trust them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Context {
+    /// Environment variables.
+    pub(crate) env: BTreeMap<String, String>,
+    /// Directory of the control group to join.
+    pub(crate) group: Option<PathBuf>,
+}
+
+/// Starts the invocation's program in a process group of its own. Blocks as long as the file system and the user
+/// database do. A program with its own standard `output` and error is a service, which outlives the returned value.
+pub(crate) fn start_program(
+    invocation: &Invocation,
+    context: &Context,
+    output: Option<(Stdio, Stdio)>,
+) -> Result<Child, StartError> {
     let path = find_program(&invocation.program, &invocation.search)?;
-    let mut command = Command::new(&path);
+    let (mut words, mut env) = (Vec::<std::ffi::OsString>::new(), invocation.env.clone());
+    if let Some(group) = &context.group {
+        words.extend(["/bin/sh".into(), "-c".into(), JOIN_SCRIPT.into(), group.into()]);
+    }
+    if let Some(name) = &invocation.user {
+        let user = find_user(name)?;
+        let (uid, gid) = (format!("--reuid={}", user.uid), format!("--regid={}", user.gid));
+        words.extend(["setpriv", &uid, &gid, "--init-groups", "/bin/sh", "-c", EXPORT_SCRIPT, "sh"].map(Into::into));
+        env = defer_variables(&user, env);
+    }
+    words.push(path.into());
+    let mut command = Command::new(&words[0]);
     command
+        .args(&words[1..])
         .args(&invocation.args)
         .env_clear()
         .env("PATH", DEFAULT_PATH)
         .env("LANG", "C.UTF-8")
-        .envs(base)
-        .envs(&invocation.env)
+        .envs(&context.env)
+        .envs(env)
         .current_dir("/")
         .process_group(0)
         // If the caller has stopped waiting for the start, nothing else ends the child.
-        .kill_on_drop(true)
-        .stdin(if invocation.stdin.is_some() { Stdio::piped() } else { Stdio::null() })
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
+        .kill_on_drop(output.is_none())
+        .stdin(if invocation.stdin.is_some() { Stdio::piped() } else { Stdio::null() });
+    let (out, err) = output.unwrap_or_else(|| (Stdio::piped(), Stdio::piped()));
+    command.stdout(out).stderr(err);
     if matches!(invocation.lasting, LeftoverPolicy::Kept(_)) {
         // SAFETY: runs in the child between fork and exec, and only makes one system call.
         #[expect(unsafe_code, reason = "std offers no other way to make a child a subreaper")]
@@ -50,9 +91,35 @@ pub(crate) fn start_program(invocation: &Invocation, base: &BTreeMap<String, Str
                 busy += 1;
                 std::thread::sleep(BUSY_PAUSE);
             }
-            Err(error) => return Err(start_error(&path, &error)),
+            Err(error) => return Err(start_error(words[0].as_ref(), &error)),
         }
     }
+}
+
+fn find_user(name: &str) -> Result<User, StartError> {
+    let found =
+        User::from_name(name).map_err(|error| StartError::Other(format!("cannot look up user {name}: {error}")));
+    found?.ok_or_else(|| StartError::Missing(format!("this node has no user {name}")))
+}
+
+/// Moves the variables of a user into [`EXPORTS`]. Names such as `a.b` stay: a shell cannot set them, and ignores them.
+fn defer_variables(user: &User, env: BTreeMap<String, String>) -> BTreeMap<String, String> {
+    let account = [("HOME", &*user.dir.to_string_lossy()), ("USER", &user.name), ("LOGNAME", &user.name)]
+        .map(|(name, value)| (name.to_owned(), value.to_owned()));
+    let is_for_shell = |name: &str| {
+        name.starts_with(|it: char| !it.is_ascii_digit())
+            && name.chars().all(|it| it.is_ascii_alphanumeric() || it == '_')
+    };
+    let (deferred, mut env): (BTreeMap<_, _>, _) = account.into_iter().chain(env).partition(|it| is_for_shell(&it.0));
+    // Without `command`, a read-only variable of bash, such as `UID`, would end the shell.
+    let exports = deferred.iter().map(|(name, value)| format!("command export {name}={};", quote(value)));
+    env.insert(EXPORTS.to_owned(), exports.collect());
+    env
+}
+
+/// Returns a text as one word for the shell.
+pub(crate) fn quote(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 /// Returns the path of `paceline`: next to the running program, or else in the usual directories.

@@ -1,11 +1,15 @@
 //! Replaces references to secrets in the cluster file when a program is started. The executor, its state and the log
 //! have only the references.
 
-use crate::process::run_with_secrets;
+use crate::process::run_in;
+use crate::program::Context;
 use config::{SecretSource, SecretValue, SecretValues};
 use resource_agents::{Exit, Invocation, redact_values};
 use std::collections::BTreeMap;
+use std::fs::{self, File, Metadata};
 use std::io::{self, Read};
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -173,7 +177,7 @@ async fn read_file(path: PathBuf, limit: Duration) -> Result<String, String> {
     let file = path.clone();
     let mut read = tokio::task::spawn_blocking(move || {
         let mut text = String::new();
-        std::fs::File::open(file)?.take(MAX_SECRET_SIZE).read_to_string(&mut text).map(|_| text)
+        open_secret(&file)?.take(MAX_SECRET_SIZE).read_to_string(&mut text).map(|_| text)
     });
     match tokio::time::timeout(limit, &mut read).await {
         Ok(read) => read.map_err(|error| error.to_string())?.map_err(|error| error.to_string()),
@@ -184,11 +188,22 @@ async fn read_file(path: PathBuf, limit: Duration) -> Result<String, String> {
     }
 }
 
+/// Opens the file of a secret. A user who can change its directories could put a link there, to a secret of others.
+fn open_secret(path: &Path) -> io::Result<File> {
+    let file = File::open(path)?;
+    let owners = [0, nix::unistd::geteuid().as_raw(), file.metadata()?.uid()];
+    // In a sticky directory, the kernel does not follow the links of other users.
+    let is_safe = |it: Metadata| owners.contains(&it.uid()) && (it.mode() & 0o022 == 0 || it.mode() & 0o1000 != 0);
+    let is_direct = fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd()))? == path;
+    match path.ancestors().skip(1).find(|it| !is_direct && !fs::metadata(it).is_ok_and(is_safe)) {
+        Some(it) => Err(io::Error::other(format!("its path has a link, and other users can change {}", it.display()))),
+        None => Ok(file),
+    }
+}
+
 async fn run_command(line: &str, limit: Duration) -> Result<String, String> {
-    let invocation = Invocation::shell(line, limit);
-    let (_keep, never) = tokio::sync::oneshot::channel();
     // The output is not part of the error, because it may contain a part of the secret.
-    let finished = Box::pin(run_with_secrets(invocation, &BTreeMap::new(), never, None)).await;
+    let finished = Box::pin(run_in(Invocation::shell(line, limit), &Context::default())).await;
     match finished.exit {
         Exit::Code(0) => Ok(finished.stdout),
         Exit::Code(code) => Err(format!("the command failed with exit status {code}")),

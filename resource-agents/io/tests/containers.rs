@@ -157,6 +157,7 @@ async fn containers_are_judged_by_their_processes() {
     for engine in [Engine::Podman, Engine::Docker] {
         let world = World::new(engine).unwrap();
         is_started_watched_and_stopped(&world).await;
+        secrets_reach_the_container_but_not_the_engine(&world).await;
         whatever_was_left_behind_is_replaced(&world).await;
         what_cannot_run_says_why(&world).await;
         a_start_that_is_cut_short_leaves_nothing(&world).await;
@@ -193,6 +194,20 @@ async fn is_started_watched_and_stopped(world: &World) {
     assert_eq!(node.ask(&service, ServiceAction::Check).await, (Outcome::Error, "the container is paused".to_owned()));
     assert_eq!(node.ask(&service, ServiceAction::Stop).await, (Outcome::Ok, String::new()), "also while paused");
     assert_eq!(node.ask(&service, ServiceAction::Check).await, (Outcome::NotRunning, String::new()));
+}
+
+async fn secrets_reach_the_container_but_not_the_engine(world: &World) {
+    // With these two variables, the engine would fail.
+    let secrets = [("CONTAINERS_CONF", "/none"), ("DOCKER_HOST", "/none"), ("ODD", " \"a\" #b=$c "), ("LINES", "d\ne")];
+    let reference = |(name, value): (&str, &str)| {
+        fs::write(world.scratch.0.join(name), value).unwrap();
+        (name.to_owned(), format!("${{file:{}/{name}}}", world.scratch.0.display()))
+    };
+    let check = secrets.map(|(name, value)| format!("test \"${name}\" = '{value}'")).join(" && ");
+    let container = Container { env: secrets.map(reference).into(), check: Some(check), ..world.container() };
+    let (service, mut node) = (Service::Container(Box::new(container)), world.node());
+    assert_eq!(node.ask_within(&service, ServiceAction::Start, TIME_LIMIT).await, (Outcome::Ok, String::new()));
+    assert_eq!(node.ask(&service, ServiceAction::Stop).await, (Outcome::Ok, String::new()));
 }
 
 async fn whatever_was_left_behind_is_replaced(world: &World) {

@@ -6,6 +6,7 @@
 mod containers;
 mod debian;
 mod executor;
+mod hostile;
 mod node;
 mod processes;
 mod scratch;

@@ -4,12 +4,13 @@
 use super::container_scope::{is_container, order_scopes, release_scopes, stop_containers};
 use super::docker_wrapper::{FILTERS, find_docker_containers};
 use super::escaped::EscapedProcesses;
-use super::process_identity::ProcessIdentity;
+use super::process_identity::{ProcessIdentity, read_proc};
 use crate::leftover::marked_processes;
-use nix::sys::signal::{Signal, kill};
+use crate::program::{Context, quote};
+use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 use resource_agents::Invocation;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -27,23 +28,28 @@ const UNIT_INVOCATION: &str = "INVOCATION_ID";
 /// Timeout for killed processes of a service to exit. A process that takes longer hangs in the kernel.
 const KILL_WAIT: Duration = Duration::from_secs(3);
 
+/// Maximum number of PIDs in a message.
+const MAX_SHOWN_PIDS: usize = 5;
+
+/// Text in place of the PIDs if no process can be listed.
+const UNKNOWN_PID: &str = "unknown PID";
+
 /// Pause between attempts to remove a group without visible processes.
 const RETRY_PAUSE: Duration = Duration::from_millis(10);
 
-/// Shell script that joins the group in `$1`, if there is one, and executes the remaining arguments.
-const ENTER_SCRIPT: &str = "[ -z \"$1\" ] || echo 0 >\"$1/cgroup.procs\" || exit 125; shift; exec \"$@\"";
-
-/// Shell script that runs a start in the group. As a subreaper, the shell becomes the parent of all orphans of the
-/// start, and records them. Its input is in the environment, where agents that search with `ps` do not see it.
-const START_SCRIPT: &str = r#"set -f -- "$PACELINE_GROUP" "$PACELINE_ESCAPED" "$PACELINE_START"
-unset PACELINE_GROUP PACELINE_ESCAPED PACELINE_START
-echo 0 >"$1/cgroup.procs" || exit 125
+/// Shell script that runs a start. As a subreaper, the shell becomes the parent of all orphans of the start, and
+/// records them. Its input is in the environment, where agents that search with `ps` do not see it. The name of a
+/// process can contain line breaks, so only the last line of `stat` counts.
+const START_SCRIPT: &str = r#"set -f -- "$PACELINE_ESCAPED" "$PACELINE_START"
+unset PACELINE_ESCAPED PACELINE_START
 exec 3>&2 2>/dev/null
 trap : HUP INT TERM
-(eval "exec $3 2>&3 3>&-")
-code=$? file=$2
+(eval "exec $2 2>&3 3>&-")
+code=$? file=$1
 read -r pids </proc/$$/task/$$/children
-for pid in $pids; do read -r stat </proc/$pid/stat && set -- ${stat##*) } && echo process $pid ${20} >>"$file"; done
+for pid in $pids; do
+    while read -r line; do stat=$line; done </proc/$pid/stat && set -- ${stat##*) } && echo process $pid ${20} >>"$file"
+done
 exit $code"#;
 
 /// Processes of a service.
@@ -63,55 +69,39 @@ impl ServiceGroup {
 
     /// Returns the group with this name, which may already exist.
     pub(crate) fn named(mark: String, escaped: EscapedProcesses) -> ServiceGroup {
-        let directory = group_directory(&mark).filter(|directory| match fs::create_dir(directory) {
-            Ok(()) => true,
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => true,
-            Err(error) => {
-                tracing::debug!(%error, "cannot create the control group {}", directory.display());
-                false
-            }
-        });
         if let Err(error) = escaped.create_directory() {
             tracing::warn!(%error, "cannot record processes in {}", escaped.file.display());
         }
-        ServiceGroup { mark, directory, escaped }
+        ServiceGroup { directory: create_group(&mark), mark, escaped }
     }
 
-    /// Returns a process of the group with this name. Does not search all processes if there is no such group, because
-    /// every probe calls this.
-    pub(crate) fn first_pid(mark: &str, escaped: &EscapedProcesses) -> Option<i32> {
-        let inside = group_directory(mark).as_deref().map(group_pids).unwrap_or_default();
-        let first = inside.iter().copied().find_map(ProcessIdentity::find);
-        first.or_else(|| escaped.find(&inside).pop()).map(|it| it.pid)
+    /// Returns the group with this name, without creating it.
+    pub(crate) fn find(mark: String, escaped: EscapedProcesses) -> Option<ServiceGroup> {
+        // Without a control group, each probe would search all processes.
+        let directory = group_directory(&mark);
+        (directory.is_some() || escaped.exists()).then_some(ServiceGroup { mark, directory, escaped })
     }
 
-    /// Returns an invocation that runs `start` in this group.
+    /// Returns an invocation that runs `start`, and records the orphans that have left this group.
     pub(crate) fn wrap_start(&self, start: &Invocation) -> Invocation {
         let mut wrapped = start.clone();
-        wrapped.env.extend(self.environment());
-        let Some(directory) = &self.directory else { return wrapped };
+        if self.directory.is_none() {
+            return wrapped;
+        }
         let words = [start.program.display().to_string()].into_iter().chain(start.args.clone());
-        let words: Vec<_> = words.map(|word| format!("'{}'", word.replace('\'', r"'\''"))).collect();
         wrapped.env.extend([
-            ("PACELINE_GROUP".to_owned(), directory.display().to_string()),
             ("PACELINE_ESCAPED".to_owned(), self.escaped.file.display().to_string()),
-            ("PACELINE_START".to_owned(), words.join(" ")),
+            ("PACELINE_START".to_owned(), words.map(|word| quote(&word)).collect::<Vec<_>>().join(" ")),
         ]);
         Invocation { program: "/bin/sh".into(), args: vec!["-c".to_owned(), START_SCRIPT.to_owned()], ..wrapped }
     }
 
-    /// Returns arguments with which `/bin/sh` joins the group and executes the program that follows them. The program
-    /// also needs [`ServiceGroup::environment`].
-    pub(super) fn shell_args(&self) -> [String; 4] {
-        let directory = self.directory.as_ref().map(|path| path.display().to_string()).unwrap_or_default();
-        ["-c".to_owned(), ENTER_SCRIPT.to_owned(), "sh".to_owned(), directory]
-    }
-
-    /// Returns the environment variables for the processes of the group.
-    pub(super) fn environment(&self) -> impl Iterator<Item = (String, String)> {
+    /// Returns the context for the processes of the group, which includes the variables in `base`.
+    pub(crate) fn context(&self, base: &BTreeMap<String, String>) -> Context {
         let unit = std::env::var(UNIT_INVOCATION).map(|id| (UNIT_INVOCATION.to_owned(), id));
         let filters = (FILTERS.to_owned(), self.escaped.docker_filters().display().to_string());
-        unit.into_iter().chain([(MARK.to_owned(), self.mark.clone()), filters])
+        let env = base.clone().into_iter().chain(unit).chain([(MARK.to_owned(), self.mark.clone()), filters]);
+        Context { env: env.collect(), group: self.directory.clone() }
     }
 
     /// Returns the processes outside the control group, and records them, because their parents may end.
@@ -149,13 +139,25 @@ impl ServiceGroup {
         self.scope_leaders().filter(|it| is_container(*it)).for_each(release_scopes);
     }
 
-    /// Returns all living processes of the group.
-    pub(super) fn members(&self) -> Vec<ProcessIdentity> {
-        let pids = match &self.directory {
-            Some(directory) => group_pids(directory),
+    /// Returns the living processes of the group that can be listed.
+    fn members(&self) -> Vec<ProcessIdentity> {
+        let inside = match &self.directory {
+            Some(directory) => group_pids(directory).into_iter().filter_map(ProcessIdentity::find).collect(),
             None => marked_processes(MARK, &BTreeSet::from([self.mark.clone()])),
         };
-        self.record_escaped().into_iter().chain(pids.into_iter().filter_map(ProcessIdentity::find)).collect()
+        self.record_escaped().into_iter().chain(inside).collect()
+    }
+
+    /// Returns the PIDs of the first processes for a message; `None` only if the group is empty.
+    pub(crate) fn remaining(&self) -> Option<String> {
+        let pids: Vec<_> = self.members().iter().take(MAX_SHOWN_PIDS).map(|it| it.pid.to_string()).collect();
+        // A process that keeps forking and exiting has ended whenever it is looked at.
+        let is_hidden = || self.directory.as_deref().is_some_and(is_populated);
+        if pids.is_empty() {
+            is_hidden().then(|| UNKNOWN_PID.to_owned())
+        } else {
+            Some(format!("PID {}", pids.join(", ")))
+        }
     }
 
     /// Ends all processes of the group: sends SIGTERM, and SIGKILL to the remaining ones after `time_limit`.
@@ -167,17 +169,20 @@ impl ServiceGroup {
         self.release_scopes();
         let containers: Vec<_> = self.scope_leaders().filter(|it| is_container(*it)).collect();
         // A monitor process would pass the signal on before the engine has noted the stop.
-        let monitors = containers.iter().filter_map(|it| it.parent()).filter(|it| it.read("comm") == "conmon\n");
+        let monitors = containers.iter().filter_map(|it| it.parent()).filter(|it| it.executes("conmon"));
         let spared: Vec<_> = monitors.chain(containers.clone()).collect();
         let (is_empty, ()) = tokio::join!(
             self.signal_until_empty(Signal::SIGTERM, &spared, time_limit),
             stop_containers(&containers, time_limit)
         );
-        if is_empty || self.signal_until_empty(Signal::SIGKILL, &[], KILL_WAIT).await {
-            let _ = fs::remove_file(self.escaped.docker_filters());
-            return Ok(());
+        if !is_empty {
+            self.directory.as_deref().inspect(|it| kill_group(it));
+            if !self.signal_until_empty(Signal::SIGKILL, &[], KILL_WAIT).await {
+                return Err(self.remaining().unwrap_or_else(|| UNKNOWN_PID.to_owned()));
+            }
         }
-        Err(self.members().iter().map(|member| member.pid.to_string()).collect::<Vec<_>>().join(", "))
+        let _ = fs::remove_file(self.escaped.docker_filters());
+        Ok(())
     }
 
     /// Sends a signal to all processes but the `spared` ones, and returns `true` if the group is removed in time. New
@@ -192,10 +197,7 @@ impl ServiceGroup {
                     }
                     sleep(RETRY_PAUSE).await;
                 }
-                for member in members.iter().filter(|it| !spared.contains(it)) {
-                    // The process may have ended in the meantime.
-                    let _ = kill(Pid::from_raw(member.pid), signal);
-                }
+                members.iter().filter(|it| !spared.contains(it)).for_each(|it| it.signal(signal));
                 for member in members {
                     member.wait_for_end().await;
                 }
@@ -208,14 +210,47 @@ impl ServiceGroup {
 
     /// Removes the group. The kernel refuses this if a process is in it, so success proves that none is left.
     fn remove(&self) -> bool {
-        self.directory.as_deref().is_none_or(|directory| remove(directory).is_ok())
+        self.directory.as_deref().is_none_or(|directory| remove_group(directory).is_ok())
+    }
+}
+
+/// Returns the directory of the control group with this name, which may already exist; `None` if it cannot be created.
+pub(crate) fn create_group(mark: &str) -> Option<PathBuf> {
+    group_directory(mark).filter(|directory| match fs::create_dir(directory) {
+        Err(error) if error.kind() != io::ErrorKind::AlreadyExists => {
+            tracing::debug!(%error, "cannot create the control group {}", directory.display());
+            false
+        }
+        _ => true,
+    })
+}
+
+/// Kills all processes of a group at once, so that none escapes by forking. Does nothing before Linux 5.14.
+pub(crate) fn kill_group(directory: &Path) {
+    let _ = fs::write(directory.join("cgroup.kill"), "1");
+}
+
+/// Returns `true` if a group has processes, or cannot be read.
+fn is_populated(directory: &Path) -> bool {
+    let has_own = fs::read(directory.join("cgroup.procs"));
+    has_own.map_or_else(|error| error.kind() != io::ErrorKind::NotFound, |pids| !pids.is_empty())
+        || child_groups(directory).iter().any(|inner| is_populated(inner))
+}
+
+/// Removes a group when its processes have ended by themselves.
+pub(crate) async fn remove_when_empty(directory: PathBuf) {
+    while remove_group(&directory).is_err() {
+        for member in group_pids(&directory).into_iter().filter_map(ProcessIdentity::find) {
+            member.wait_for_end().await;
+        }
+        sleep(Duration::from_secs(1)).await;
     }
 }
 
 /// Removes a group and the groups that its processes created in it.
-fn remove(directory: &Path) -> io::Result<()> {
+pub(crate) fn remove_group(directory: &Path) -> io::Result<()> {
     for inner in child_groups(directory) {
-        remove(&inner)?;
+        remove_group(&inner)?;
     }
     match fs::remove_dir(directory) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
@@ -232,39 +267,39 @@ fn child_groups(directory: &Path) -> Vec<PathBuf> {
     entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir())).map(|entry| entry.path()).collect()
 }
 
-pub(super) fn group_pids(directory: &Path) -> BTreeSet<i32> {
+pub(crate) fn group_pids(directory: &Path) -> BTreeSet<i32> {
     let text = fs::read_to_string(directory.join("cgroup.procs")).unwrap_or_default();
     let own = text.lines().filter_map(|line| line.parse().ok());
     own.chain(child_groups(directory).iter().flat_map(|inner| group_pids(inner))).collect()
 }
 
-fn group_directory(mark: &str) -> Option<PathBuf> {
+pub(crate) fn group_directory(mark: &str) -> Option<PathBuf> {
     Some(own_directory()?.join(format!("paceline-{mark}")))
 }
 
 /// Returns the directory of the daemon's own control group; `None` without cgroups version 2.
-pub(super) fn own_directory() -> Option<PathBuf> {
+pub(crate) fn own_directory() -> Option<PathBuf> {
     directory_of(Pid::this().as_raw())
 }
 
 /// Returns the directory of the control group of a process.
-pub(super) fn directory_of(pid: i32) -> Option<PathBuf> {
+pub(crate) fn directory_of(pid: i32) -> Option<PathBuf> {
     static MOUNT: OnceLock<PathBuf> = OnceLock::new();
     let mount = MOUNT.get().or_else(|| find_mount().map(|found| MOUNT.get_or_init(|| found)))?;
-    let groups = fs::read_to_string(format!("/proc/{pid}/cgroup")).ok()?;
+    let groups = read_proc(pid, "cgroup").ok()?;
     Some(mount.join(groups.lines().find_map(|line| line.strip_prefix("0::/"))?))
 }
 
 /// Returns the mount point of cgroups version 2. A host with containers has thousands of mounts.
 fn find_mount() -> Option<PathBuf> {
-    let mounts = fs::read_to_string("/proc/self/mountinfo").ok()?;
+    let mounts = read_proc("self", "mountinfo").ok()?;
     let mount = mounts.lines().find(|line| line.split_once(" - ").is_some_and(|(_, of)| of.starts_with("cgroup2 ")))?;
     mount.split(' ').nth(4).map(PathBuf::from)
 }
 
 /// Returns `true` if a process is frozen, as in a paused container.
 pub(super) fn is_frozen(pid: i32) -> bool {
-    let groups = fs::read_to_string(format!("/proc/{pid}/cgroup")).unwrap_or_default();
+    let groups = read_proc(pid, "cgroup").unwrap_or_default();
     groups.lines().any(|line| {
         let mut parts = line.splitn(3, ':').skip(1);
         let (Some(controllers), Some(path)) = (parts.next(), parts.next()) else { return false };

@@ -5,12 +5,12 @@ use super::cgroup::is_frozen;
 use super::container_agent::IDLE_COMMAND;
 use super::container_scope::{order_scopes, release_scopes};
 use super::process_identity::ProcessIdentity;
+use super::program::check_verdict;
 use super::record::ServiceRecord;
 use super::{SharedState, Verdict, ok};
 use crate::process::run;
-use config::{Container, Engine, ResourceId, SecretSource, is_secret, is_secret_file, secrets_in_line};
-use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
+use config::{Container, Engine, ResourceId};
+use nix::sys::signal::Signal;
 use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, reason_of, redact_env};
 use std::collections::BTreeMap;
 use std::fs;
@@ -108,26 +108,18 @@ impl SharedState {
                 Err(error) => return (Outcome::Error, format!("cannot write the files for the agent: {error}")),
             }
         }
-        match self.write_secret_files(resource, container).await {
-            Ok(options) => args.extend(options),
+        let engine_env = match self.pass_variables(resource, container, &mut args, task.timeout / 4).await {
+            Ok(env) => env,
             Err(why) => return (Outcome::Error, why),
-        }
-        let variables = container.env.clone().into_iter().filter(|(name, value)| !is_secret_file(name, value));
-        // Secrets are passed in the engine's environment, because all users can read its command line. The other
-        // variables are arguments, because the engine must not use them itself, for example another `PATH`.
-        let (secrets, plain): (BTreeMap<_, _>, BTreeMap<_, _>) = variables.partition(|(name, value)| {
-            is_secret(name) || SecretSource::is_reference(value) || !secrets_in_line(value).is_empty()
-        });
+        };
         args.push(format!("--env=PACELINE_RESOURCE={resource}"));
         args.push("--env=PACELINE_NODE".to_owned());
-        args.extend(secrets.keys().map(|name| format!("--env={name}")));
-        args.extend(plain.iter().map(|(name, value)| format!("--env={name}={value}")));
         args.extend(container.options.iter().cloned());
         args.push(container.image.clone());
         if let Some(run) = container.run.as_deref().or(container.agent.is_some().then_some(IDLE_COMMAND)) {
             args.extend(words(&["/bin/sh", "-c", run]));
         }
-        let finished = self.run_engine(container, &secrets, args, task.timeout).await;
+        let finished = self.run_engine(container, &engine_env, args, task.timeout).await;
         if finished.exit != Exit::Code(0) {
             return self.engine_error(container, &finished);
         }
@@ -200,8 +192,7 @@ impl SharedState {
     async fn stop_without_engine(&self, task: &ServiceTask, main: ProcessIdentity, why: &str) -> Verdict {
         tracing::warn!("{} is stopped by its main process {}: {why}", task.resource, main.pid);
         for (signal, time_limit) in [(Signal::SIGTERM, task.timeout / 2), (Signal::SIGKILL, EXIT_TIMEOUT)] {
-            // Fails if the process has ended.
-            let _ = kill(Pid::from_raw(main.pid), signal);
+            main.signal(signal);
             if timeout(time_limit, main.wait_for_end()).await.is_ok() {
                 self.notes.delete(&task.resource);
                 self.delete_secret_files(&task.resource);
@@ -239,8 +230,8 @@ impl SharedState {
             return (Outcome::Error, "the container is paused".to_owned());
         }
         let Some(check) = &container.check else { return ok() };
-        let words = [container.engine.as_str(), "exec", &self.container_name(resource), "/bin/sh", "-c", check];
-        self.run_check(task, &BTreeMap::new(), words.map(str::to_owned).to_vec()).await
+        let args = ["exec", &self.container_name(resource), "/bin/sh", "-c", check].map(str::to_owned).to_vec();
+        check_verdict(task, &self.run_engine(container, &BTreeMap::new(), args, task.timeout).await, &BTreeMap::new())
     }
 
     /// Returns "not running" for a container whose image exists, otherwise the error that prevents its start.
@@ -333,32 +324,22 @@ fn shares_processes(container: &Container) -> bool {
 /// Kills monitor processes that podman has left behind. After an interrupted start, podman forgets the container, but
 /// its monitor process waits for ever. Monitor processes that end by themselves within [`CLEANUP_TIME`] are spared.
 fn kill_monitors(name: &str) {
-    let monitors: Vec<ProcessIdentity> = all_processes().filter(|process| is_monitor_of(process.pid, name)).collect();
+    let monitors: Vec<ProcessIdentity> = ProcessIdentity::all().filter(|it| is_monitor_of(*it, name)).collect();
     if monitors.is_empty() {
         return;
     }
     tokio::spawn(async move {
         sleep(CLEANUP_TIME).await;
         for monitor in monitors.into_iter().filter(|monitor| monitor.is_alive()) {
-            let children = all_processes().filter(|process| process.parent() == Some(monitor));
-            for process in children.chain([monitor]) {
-                // The process may have ended in the meantime.
-                let _ = kill(Pid::from_raw(process.pid), Signal::SIGKILL);
-            }
+            let children = ProcessIdentity::all().filter(|process| process.parent() == Some(monitor));
+            children.chain([monitor]).for_each(|it| it.signal(Signal::SIGKILL));
         }
     });
 }
 
 /// Returns `true` if a process is the monitor process of the container with this name.
-fn is_monitor_of(pid: i32, name: &str) -> bool {
-    let line = fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
-    let words: Vec<&[u8]> = line.split(|byte| *byte == 0).collect();
-    words[0].ends_with(b"conmon") && words.windows(2).any(|pair| pair == [b"-n", name.as_bytes()])
-}
-
-fn all_processes() -> impl Iterator<Item = ProcessIdentity> {
-    let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
-    entries.filter_map(|entry| ProcessIdentity::find(entry.file_name().to_str()?.parse().ok()?))
+fn is_monitor_of(process: ProcessIdentity, name: &str) -> bool {
+    process.executes("conmon") && process.has_own_user() && process.read("cmdline").contains(&format!("\0-n\0{name}\0"))
 }
 
 fn is_absent(finished: &InvocationResult) -> bool {

@@ -7,8 +7,7 @@ use super::process_identity::ProcessIdentity;
 use super::program_directories;
 use super::unit::OWN_UNIT;
 use crate::process::{RunnerOptions, run};
-use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
+use nix::sys::signal::Signal;
 use resource_agents::{Exit, Invocation};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -27,6 +26,11 @@ pub(super) fn find_containers(own: &BTreeSet<i32>) -> Vec<ProcessIdentity> {
 /// Returns `true` if a process is in the control group of a container.
 pub(super) fn is_container(process: ProcessIdentity) -> bool {
     identify(&process.read("cgroup")).is_some()
+}
+
+/// Returns `true` for control groups below the service manager of a user, who can give them any name.
+pub(super) fn is_of_user(groups: &str) -> bool {
+    groups.contains("/user@")
 }
 
 /// Returns the engine and the ID of the container with these control groups, for both cgroup managers of the engines.
@@ -58,12 +62,12 @@ pub(super) async fn stop_containers(containers: &[ProcessIdentity], time_limit: 
         // `podman exec` puts a process into a container that may belong to another resource.
         let is_main = process.read("status").lines().any(|it| it.starts_with("NSpid:") && it.ends_with("\t1"));
         let deadline = tokio::time::Instant::now() + time_limit;
-        if let Some((engine, id)) = identify(&groups).filter(|_| is_main) {
+        if let Some((engine, id)) = identify(&groups).filter(|_| is_main && !is_of_user(&groups)) {
             call_engine(engine, &["stop", "-t", &seconds, id], time_limit + KILL_WAIT).await;
         }
         // The engine does not know the containers of other users, for example.
         if process.is_alive() {
-            let _ = kill(Pid::from_raw(process.pid), Signal::SIGTERM);
+            process.signal(Signal::SIGTERM);
             let _ = tokio::time::timeout_at(deadline, process.wait_for_end()).await;
         }
     };
@@ -77,8 +81,7 @@ async fn kill_containers(containers: &[ProcessIdentity]) {
     for main in containers.iter().filter(|it| it.is_alive()) {
         ending.push(*main);
         ending.extend(main.parent().filter(|it| it.pid != 1));
-        // It may have ended in the meantime.
-        let _ = kill(Pid::from_raw(main.pid), Signal::SIGKILL);
+        main.signal(Signal::SIGKILL);
     }
     let ends = futures_util::future::join_all(ending.into_iter().map(ProcessIdentity::wait_for_end));
     // The caller checks the remaining processes.

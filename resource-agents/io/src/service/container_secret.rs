@@ -1,39 +1,60 @@
-//! Stored secrets that a container gets as files in memory. The engine would write the value of a variable to its disk.
+//! Variables and secrets of a container. All users can read the command line of the engine, and the engine must not
+//! use a variable itself, such as another `PATH`. So secrets are passed in files in memory.
 
 use super::SharedState;
 use crate::secret::Secrets;
-use config::{Container, ResourceId, is_secret_file};
+use config::{Container, ResourceId, SecretSource, is_secret, is_secret_file, secrets_in_line};
+use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder, Permissions};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::PathBuf;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 impl SharedState {
     fn secret_directory(&self, resource: &ResourceId) -> PathBuf {
         self.options.directory.with_file_name("container-secrets").join(self.container_name(resource))
     }
 
-    /// Writes the files, and returns the options of the engine that mount them and set their variables.
-    pub(super) async fn write_secret_files(
+    /// Writes the files, and adds the options of the engine to `args`. Returns the variables that the engine needs in
+    /// its own environment: a file of variables cannot have values of several lines, such as a private key.
+    pub(super) async fn pass_variables(
         &self,
         id: &ResourceId,
         container: &Container,
-    ) -> Result<Vec<String>, String> {
-        let mut env = container.env.clone();
-        env.retain(|name, value| is_secret_file(name, value));
-        Secrets::resolve_env(&mut env, Instant::now()).await?;
-        let directory = self.secret_directory(id);
-        let write = |(name, value): (&String, &String)| {
+        args: &mut Vec<String>,
+        limit: Duration,
+    ) -> Result<BTreeMap<String, String>, String> {
+        let (mut values, directory) = (container.env.clone(), self.secret_directory(id));
+        Secrets::resolve_env(&mut values, Instant::now() + limit).await?;
+        let write = |name: &str, text: &str| {
             // The directory protects the file on the host. In the container, the service may run as any user.
-            DirBuilder::new().recursive(true).mode(0o700).create(&directory)?;
-            let (file, inside) = (directory.join(name), format!("/run/secrets/{name}"));
-            fs::write(&file, value)?;
-            fs::set_permissions(&file, Permissions::from_mode(0o644))?;
-            Ok([format!("--volume={}:{inside}:ro,Z", file.display()), format!("--env={name}={inside}")])
+            let (file, created) =
+                (directory.join(name), DirBuilder::new().recursive(true).mode(0o700).create(&directory));
+            let written = created.and_then(|()| fs::write(&file, text));
+            let written = written.and_then(|()| fs::set_permissions(&file, Permissions::from_mode(0o644)));
+            written
+                .map(|()| file.display().to_string())
+                .map_err(|error| format!("cannot write {}: {error}", file.display()))
         };
-        let options: io::Result<Vec<_>> = env.iter().map(write).collect();
-        options.map(|it| it.concat()).map_err(|error| format!("cannot write to {}: {error}", directory.display()))
+        let (mut lines, mut engine_env) = (String::new(), BTreeMap::new());
+        for ((name, written), value) in container.env.iter().zip(values.values()) {
+            if is_secret_file(name, written) {
+                let (file, inside) = (write(name, value)?, format!("/run/secrets/{name}"));
+                args.extend([format!("--volume={file}:{inside}:ro,Z"), format!("--env={name}={inside}")]);
+            } else if !is_secret(name) && !SecretSource::is_reference(written) && secrets_in_line(written).is_empty() {
+                args.push(format!("--env={name}={value}"));
+            } else if value.contains(['\n', '\r']) {
+                args.push(format!("--env={name}"));
+                engine_env.insert(name.clone(), written.clone());
+            } else {
+                lines += &format!("{name}={value}\n");
+            }
+        }
+        if !lines.is_empty() {
+            args.push(format!("--env-file={}", write("variables", &lines)?));
+        }
+        Ok(engine_env)
     }
 
     pub(super) fn delete_secret_files(&self, id: &ResourceId) {

@@ -4,7 +4,7 @@
 //! it. They are not moved back: a container would lose its limits, and logind would end the user's shared memory.
 
 use super::cgroup::{directory_of, group_pids, own_directory};
-use super::container_scope::is_container;
+use super::container_scope::{is_container, is_of_user};
 use super::process_identity::ProcessIdentity;
 use config::ResourceId;
 use std::collections::BTreeSet;
@@ -12,9 +12,6 @@ use std::fs;
 use std::io::{self, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-
-/// Programs and scopes that podman starts with the first container, and that all containers use.
-const SHARED: [&str; 3] = ["aardvark-dns", "podman-pause-", "rootless-netns-"];
 
 /// File with the lines `process PID START-TIME` and `session INODE DIRECTORY`. `foreign` instead of `session` means
 /// that the session may also have processes of its user. The file must not survive a reboot.
@@ -124,15 +121,22 @@ fn session_of(process: &ProcessIdentity) -> Option<String> {
 /// Returns `true` for the control group of a login session, unless this process runs in it, as in a sandbox.
 fn is_other_session(directory: &Path) -> bool {
     directory.file_name().is_some_and(|name| name.to_string_lossy().starts_with("session-"))
+        && !is_of_user(&directory.to_string_lossy())
         && !own_directory().is_some_and(|own| own.starts_with(directory))
+}
+
+/// Returns `true` for a process that podman starts with the first container, in a scope, and that all containers use.
+fn is_shared(process: ProcessIdentity) -> bool {
+    let groups = process.read("cgroup");
+    ["/podman-pause-", "/rootless-netns-"].iter().any(|scope| groups.contains(scope))
+        || (groups.contains("/run-") && process.executes("aardvark-dns"))
 }
 
 /// Returns these processes and their descendants, except those `inside`. The main process stands for its container.
 fn with_descendants(mut pending: Vec<ProcessIdentity>, inside: &BTreeSet<i32>) -> Vec<ProcessIdentity> {
     let (mut seen, mut found) = (inside.clone(), Vec::new());
     while let Some(process) = pending.pop() {
-        let is_shared = |file| SHARED.iter().any(|name| process.read(file).contains(name));
-        if seen.insert(process.pid) && !is_shared("comm") && !is_shared("cgroup") {
+        if seen.insert(process.pid) && !is_shared(process) {
             found.push(process);
             if !is_container(process) {
                 pending.extend(ProcessIdentity::children_of(process.pid));

@@ -1,6 +1,7 @@
 //! Identifies processes. A PID may be reused, but together with the start time it is unique.
 
 use nix::errno::Errno;
+use nix::sys::signal::{Signal, kill};
 use rustix::process::{Pid, PidfdFlags, pidfd_open};
 use std::fs;
 use std::io;
@@ -8,8 +9,11 @@ use std::time::Duration;
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 
+/// Start time of a process whose state could not be read. It matches any other.
+const UNKNOWN_START: u64 = u64::MAX;
+
 /// PID and start time of a process.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ProcessIdentity {
     /// Process ID.
     pub pid: i32,
@@ -18,19 +22,28 @@ pub struct ProcessIdentity {
 }
 
 impl ProcessIdentity {
-    /// Returns the process that has this PID now; `None` if there is none or only a zombie.
+    /// Returns the process that has this PID now; `None` if there is none or only a zombie. A process whose state
+    /// cannot be read counts as alive.
     #[must_use]
     pub fn find(pid: i32) -> Option<ProcessIdentity> {
-        ProcessIdentity::read_identity(pid).ok().flatten()
+        let stat = match read_proc(pid, "stat") {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
+            Err(error) if error.raw_os_error() == Some(Errno::ESRCH as i32) => return None,
+            stat => stat.unwrap_or_default(),
+        };
+        // See proc_pid_stat(5): the number of threads is the 20th field, and the start time the 22nd.
+        let fields = stat_fields(&stat);
+        // The state is that of the main thread, which may end before the others.
+        let is_dead =
+            matches!(fields.first(), Some(&("Z" | "X" | "x"))) && matches!(fields.get(17), Some(&("0" | "1")));
+        let started = fields.get(19).and_then(|it| it.parse().ok()).unwrap_or(UNKNOWN_START);
+        (!is_dead).then_some(ProcessIdentity { pid, started })
     }
 
-    fn read_identity(pid: i32) -> io::Result<Option<ProcessIdentity>> {
-        match fs::read_to_string(format!("/proc/{pid}/stat")) {
-            Ok(stat) => Ok(ProcessIdentity::parse(pid, &stat)),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-            Err(error) if error.raw_os_error() == Some(Errno::ESRCH as i32) => Ok(None),
-            Err(error) => Err(error),
-        }
+    /// Returns all living processes of this host.
+    pub(crate) fn all() -> impl Iterator<Item = ProcessIdentity> {
+        let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
+        entries.filter_map(|entry| ProcessIdentity::find(entry.file_name().to_str()?.parse().ok()?))
     }
 
     /// Returns the living children of the main thread of a process.
@@ -40,14 +53,30 @@ impl ProcessIdentity {
     }
 
     pub(super) fn child_pids(pid: i32) -> Vec<i32> {
-        let list = fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).unwrap_or_default();
+        let list = read_proc(pid, &format!("task/{pid}/children")).unwrap_or_default();
         list.split_whitespace().filter_map(|pid| pid.parse().ok()).collect()
     }
 
     /// Returns the text of a file in `/proc/PID`; empty if the process has ended.
     #[must_use]
     pub fn read(self, file: &str) -> String {
-        String::from_utf8_lossy(&fs::read(format!("/proc/{}/{file}", self.pid)).unwrap_or_default()).into_owned()
+        read_proc(self.pid, file).unwrap_or_default()
+    }
+
+    /// Returns `true` if the real user of the process is that of this daemon.
+    pub(crate) fn has_own_user(self) -> bool {
+        self.read("status").contains(&format!("\nUid:\t{}\t", nix::unistd::getuid()))
+    }
+
+    /// Returns `true` if the file of the program has this name. Unlike the name of a process, the kernel sets it.
+    pub(super) fn executes(self, name: &str) -> bool {
+        let path = fs::read_link(format!("/proc/{}/exe", self.pid)).unwrap_or_default();
+        path.file_name().is_some_and(|it| it.to_string_lossy().trim_end_matches(" (deleted)") == name)
+    }
+
+    /// Sends a signal. The process may have ended in the meantime.
+    pub(crate) fn signal(self, signal: Signal) {
+        let _ = kill(nix::unistd::Pid::from_raw(self.pid), signal);
     }
 
     /// Returns the current parent.
@@ -55,20 +84,9 @@ impl ProcessIdentity {
         ProcessIdentity::find(stat_fields(&self.read("stat")).get(1)?.parse().ok()?)
     }
 
-    fn parse(pid: i32, stat: &str) -> Option<ProcessIdentity> {
-        // See proc_pid_stat(5): the start time is the 22nd field.
-        let fields = stat_fields(stat);
-        let is_dead = matches!(*fields.first()?, "Z" | "X" | "x");
-        let started = fields.get(19)?.parse().ok()?;
-        (!is_dead).then_some(ProcessIdentity { pid, started })
-    }
-
-    pub(super) fn is_alive(self) -> bool {
-        match ProcessIdentity::read_identity(self.pid) {
-            Ok(found) => found == Some(self),
-            // If the state cannot be read, the process may be alive.
-            Err(_) => true,
-        }
+    pub(crate) fn is_alive(self) -> bool {
+        ProcessIdentity::find(self.pid)
+            .is_some_and(|it| it == self || [it.started, self.started].contains(&UNKNOWN_START))
     }
 
     /// Waits until the process has ended.
@@ -88,6 +106,11 @@ impl ProcessIdentity {
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
     }
+}
+
+/// Reads a file in `/proc/PID`. Users choose the names of processes, control groups and mounts, which may be any bytes.
+pub(super) fn read_proc(pid: impl std::fmt::Display, file: &str) -> io::Result<String> {
+    Ok(String::from_utf8_lossy(&fs::read(format!("/proc/{pid}/{file}"))?).into_owned())
 }
 
 /// Returns the fields of `/proc/PID/stat` from the third one (the state) on. The second one is the name of the program

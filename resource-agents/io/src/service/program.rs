@@ -7,11 +7,10 @@ use super::process_identity::ProcessIdentity;
 use super::record::ServiceRecord;
 use super::{SharedState, Verdict, lock, ok};
 use crate::journal;
-use crate::process::run;
+use crate::process::run_in;
 use crate::secret::Secrets;
 use config::{Program, ResourceId};
-use nix::unistd::User;
-use resource_agents::{Exit, Invocation, Outcome, ServiceTask, reason_of, redact_env};
+use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, reason_of, redact_env};
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::os::fd::OwnedFd;
@@ -20,7 +19,7 @@ use std::os::unix::process::ExitStatusExt;
 use std::process::{ExitStatus, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-use tokio::process::{Child, Command};
+use tokio::process::Child;
 use tokio::time::sleep;
 
 /// Time after which a running program counts as started. A program that cannot read its configuration ends sooner.
@@ -51,16 +50,19 @@ impl SharedState {
         if let Err(error) = self.notes.write(resource, &note) {
             return (Outcome::Error, format!("cannot record that {resource} is running: {error}"));
         }
-        let (name, mut program, env) = (resource.clone(), program.clone(), self.options.runner.env.clone());
-        if let Err(why) = Secrets::resolve_env(&mut program.env, Instant::now() + SECRET_TIMEOUT).await {
+        let mut invocation = shell_invocation(resource, program, &program.run, Duration::MAX);
+        if let Err(why) = Secrets::resolve_env(&mut invocation.env, Instant::now() + SECRET_TIMEOUT).await {
             return (Outcome::Error, why);
         }
-        let spawned = SharedState::run_blocking(move || spawn_program(&name, &program, &env, &group)).await;
-        let child = match spawned {
+        let (name, context) = (resource.clone(), group.context(&self.options.runner.env));
+        let start = move || crate::program::start_program(&invocation, &context, Some(open_output(&name)));
+        let child = match SharedState::run_blocking(start).await {
             Ok(child) => child,
-            Err(verdict) => {
+            Err(error) => {
                 self.end_group(resource, &note, Duration::ZERO).await;
-                return verdict;
+                let is_missing = matches!(error, StartError::Missing(_));
+                let outcome = if is_missing { Outcome::NotInstalled } else { Outcome::Error };
+                return (outcome, Exit::NotStarted(error).to_string());
             }
         };
         let main = child.id().and_then(|pid| i32::try_from(pid).ok()).and_then(ProcessIdentity::find);
@@ -124,44 +126,35 @@ impl SharedState {
         };
         if let Some(main) = note.main.filter(|main| main.is_alive()) {
             self.watch_process(resource, main);
-            if let Some(group) = &note.group {
-                group.order_scopes().await;
-            }
+            let Some(group) = &note.group else { return ok() };
+            group.order_scopes().await;
             let Some(check) = &program.check else { return ok() };
-            return self
-                .run_check(task, &program.env, vec!["/bin/sh".to_owned(), "-c".to_owned(), check.clone()])
-                .await;
+            // The check belongs to the service, so that what it leaves running ends with the service.
+            let check = shell_invocation(resource, program, check, task.timeout);
+            let finished = run_in(check, &group.context(&self.options.runner.env)).await;
+            return check_verdict(task, &finished, &program.env);
         }
         let how = lock(&self.ends).get(resource).map_or_else(|| "the program ended".to_owned(), |end| end.how.clone());
-        let left = note.group.map_or(0, |group| group.members().len());
-        match left {
-            0 => (Outcome::NotRunning, how),
-            left => (Outcome::Error, format!("{how}; {left} of its processes are still running")),
+        match note.group.and_then(|group| group.remaining()) {
+            None => (Outcome::NotRunning, how),
+            Some(left) => (Outcome::Error, format!("{how}; some of its processes are still running ({left})")),
         }
     }
+}
 
-    /// Runs the check command of a service that is running.
-    pub(super) async fn run_check(
-        &self,
-        task: &ServiceTask,
-        env: &BTreeMap<String, String>,
-        words: Vec<String>,
-    ) -> Verdict {
-        let mut words = words.into_iter();
-        let check = Invocation::new(words.next().unwrap_or_default(), words.collect(), task.timeout);
-        let invocation = Invocation { search: super::container::program_directories(), env: env.clone(), ..check };
-        let finished = run(invocation, &self.options.runner).await;
-        let text =
-            reason_of(&finished.stderr).or_else(|| reason_of(&finished.stdout)).map(|text| redact_env(&text, env));
-        let text = text.map(|text| format!(": {text}")).unwrap_or_default();
-        match finished.exit {
-            Exit::Code(0) => ok(),
-            Exit::Code(code) => (Outcome::Error, format!("running, but its check failed (exit code {code}){text}")),
-            Exit::TimedOut => {
-                (Outcome::TimedOut, format!("running, but its check timed out after {:.0?}", task.timeout))
-            }
-            other => (Outcome::Error, format!("cannot run the check of the service: {other:?}{text}")),
-        }
+/// Returns the result of the check command of a service that is running.
+pub(super) fn check_verdict(
+    task: &ServiceTask,
+    finished: &InvocationResult,
+    env: &BTreeMap<String, String>,
+) -> Verdict {
+    let text = reason_of(&finished.stderr).or_else(|| reason_of(&finished.stdout)).map(|text| redact_env(&text, env));
+    let text = text.map(|text| format!(": {text}")).unwrap_or_default();
+    match &finished.exit {
+        Exit::Code(0) => ok(),
+        Exit::Code(code) => (Outcome::Error, format!("running, but its check failed (exit code {code}){text}")),
+        Exit::TimedOut => (Outcome::TimedOut, format!("running, but its check timed out after {:.0?}", task.timeout)),
+        other => (Outcome::Error, format!("cannot run the check of the service: {other}{text}")),
     }
 }
 
@@ -189,39 +182,21 @@ impl ProgramExit {
     }
 }
 
-fn spawn_program(
-    resource: &ResourceId,
-    program: &Program,
-    env: &BTreeMap<String, String>,
-    group: &ServiceGroup,
-) -> Result<Child, Verdict> {
-    let mut command = Command::new("/bin/sh");
-    command.args(group.shell_args());
-    command.env_clear().env("PATH", crate::program::DEFAULT_PATH).env("LANG", "C.UTF-8").envs(env);
-    if let Some(name) = &program.user {
-        let found =
-            User::from_name(name).map_err(|error| (Outcome::Error, format!("cannot look up user {name}: {error}")))?;
-        let Some(user) = found else { return Err((Outcome::NotInstalled, format!("this node has no user {name}"))) };
-        command.args(["setpriv", &format!("--reuid={}", user.uid), &format!("--regid={}", user.gid), "--init-groups"]);
-        command.env("HOME", user.dir).env("USER", name).env("LOGNAME", name);
-    }
-    command
-        .args(["/bin/sh", "-c", &program.run])
-        .envs(&program.env)
-        .env("PACELINE_RESOURCE", resource.as_str())
-        .envs(group.environment())
-        .current_dir("/")
-        .process_group(0)
-        .stdin(Stdio::null());
-    let (out, err) = connect_journal(resource).map_or_else(
+/// Returns the invocation for a command line of a program, with its user and its variables.
+fn shell_invocation(resource: &ResourceId, program: &Program, line: &str, timeout: Duration) -> Invocation {
+    let env = program.env.clone().into_iter().chain([("PACELINE_RESOURCE".to_owned(), resource.to_string())]).collect();
+    Invocation { env, user: program.user.clone(), ..Invocation::shell(line, timeout) }
+}
+
+/// Returns standard output and standard error for a program.
+fn open_output(resource: &ResourceId) -> (Stdio, Stdio) {
+    connect_journal(resource).map_or_else(
         |error| {
             tracing::warn!(%error, "cannot connect {resource} to the journal: its output is lost");
             (Stdio::null(), Stdio::null())
         },
         |(out, err)| (Stdio::from(out), Stdio::from(err)),
-    );
-    let failed = |error: io::Error| (Outcome::Error, format!("cannot start {resource}: {error}"));
-    command.stdout(out).stderr(err).spawn().map_err(failed)
+    )
 }
 
 /// Opens standard output and standard error for a program. The journal shows them under the name of the resource.

@@ -39,8 +39,8 @@ pub(crate) fn convert_connections(
                 RemoteNodeSettings { address, guest_of: meta().find_map(|it| it.text("container")) },
             );
             left_out.push(format!(
-                "the connection to the remote node {}, with its options and constraints: the node connects to every \
-                 member; install paceline on it, and run: paceline cluster invite --remote",
+                "the connection to the remote node {0}, with its options and constraints: the node connects to every \
+                 member; install paceline on it, and run: paceline cluster invite {0}",
                 it.id
             ));
         }
@@ -90,7 +90,7 @@ pub(crate) fn convert_guests(
             values.others.retain(|value| !value.name.starts_with("remote-"));
             left_out.push(format!(
                 "the connection to the guest node {name} inside {}: the node connects to every member; install \
-                 paceline in it, and run: paceline cluster invite --remote",
+                 paceline in it, and run: paceline cluster invite {name}",
                 it.id
             ));
             modes.extend(is_unmanaged.then(|| (name.clone(), "maintenance")));

@@ -16,11 +16,12 @@ const START_TIMEOUT: Duration = Duration::from_secs(10);
 ///
 /// # Errors
 /// Fails if the service does not run and cannot be started, or if the cluster does not accept this host.
-pub fn join(registry: &Registry, socket: &Path, invitation: &str, address: Option<String>) -> Result<String> {
-    let invitation: InvitationText = match invitation {
-        "-" => std::io::read_to_string(std::io::stdin()).context("cannot read the invitation")?.parse()?,
-        given => given.parse()?,
-    };
+pub fn join(
+    registry: &Registry,
+    socket: &Path,
+    invitation: &InvitationText,
+    address: Option<String>,
+) -> Result<String> {
     address.as_deref().map(Address::parse).transpose().context("invalid address")?;
     let fingerprint = registry.fingerprint().or_else(|_| registry.init())?;
     let request = JoinRequest::Arbiter { address, port: start_service(socket)?.port(), fingerprint };

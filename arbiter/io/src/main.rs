@@ -29,9 +29,11 @@ struct Arguments {
 #[derive(Subcommand)]
 enum ArbiterCommand {
     /// Become the arbiter of a cluster that has invited this host; creates the key and starts the service
+    ///
+    /// The invitation from `paceline cluster invite --arbiter` comes from a prompt or standard input.
     Join {
-        /// Invitation printed by `paceline cluster invite --arbiter`; `-` reads it from standard input
-        invitation: String,
+        #[arg(hide = true)]
+        invitation: Option<String>,
         /// Address at which the nodes reach this host [default: the one from which it connects to them]
         #[arg(long, value_name = "HOST[:PORT]")]
         address: Option<String>,
@@ -89,6 +91,7 @@ fn run(arguments: Arguments) -> Result<String> {
     let registry = Registry::new(&arguments.state);
     match arguments.command {
         ArbiterCommand::Join { invitation, address } => {
+            let invitation = membership_io::InvitationText::read(invitation.as_deref())?;
             let cluster = join(&registry, &arguments.socket, &invitation, address)?;
             Ok(format!("added cluster {cluster}; the inviting host shows when its nodes have the vote\n"))
         }

@@ -49,7 +49,7 @@ pub(crate) enum ClusterCommand {
     /// Invite hosts to this cluster, and wait until they join
     #[command(mut_args(never_asks), mut_args(always_waits))]
     Invite(join::Invite),
-    /// Join a cluster that has invited this host
+    /// Join a cluster that has invited this host; the invitation comes from a prompt or standard input
     #[command(mut_args(never_asks), mut_args(always_waits))]
     Join(join::Join),
     /// Start the daemon on this host

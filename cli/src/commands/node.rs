@@ -21,12 +21,12 @@ pub(crate) enum NodeCommand {
     Maintenance(Args),
     /// Remove a node that is off from the cluster file, with its fence devices and constraints
     ///
-    /// To add a node, use `paceline cluster invite`.
+    /// If it had the certificate authority, this node creates a new one. To add a node, use `paceline cluster invite`.
     Remove(Remove),
     /// Rename a node that is off, everywhere in the cluster file
     ///
-    /// Its host then needs keys for the new name: run `paceline cluster destroy` there, and `paceline cluster invite`
-    /// here.
+    /// Its host then needs keys for the new name: run `paceline cluster destroy` there, and `paceline cluster invite
+    /// NEW` here.
     Rename {
         /// Present name
         old: String,
@@ -73,11 +73,12 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
             return if how.is_cluster_change() { keys::revoke_removed(&name, context) } else { Ok(()) };
         }
         NodeCommand::Rename { old, new, how } => {
-            edit_config(FileChange::RenameNode, vec![old, new.clone()], &how, context)?;
+            edit_config(FileChange::RenameNode, vec![old.clone(), new.clone()], &how, context)?;
             if how.is_cluster_change() {
+                keys::revoke_removed(&old, context)?;
                 context.output.line(&format!(
-                    "next, for its new keys: `paceline cluster destroy` on its host, `paceline cluster invite` here, and \
-                     there\n    paceline cluster join INVITATION --name {new}"
+                    "next, for its new keys: `paceline cluster destroy` on its host, `paceline cluster invite {new}` \
+                     here, and there\n    paceline cluster join --name {new}"
                 ));
             }
             return Ok(());

@@ -5,7 +5,7 @@ use super::{KeyEvent, decode_fingerprints};
 use crate::control::ClientReply;
 use api::Revision;
 use api::control::{ControlResponse, KeyChange, Preview, Refusal};
-use certificates::{Cluster, Input, MAX_AUTHORITIES, Message, Output, Renewal, Report, TrustList};
+use certificates::{Cluster, Input, MAX_AUTHORITIES, Message, Output, Renewal, Report, Serial, TrustList};
 use config::NodeId;
 use membership_io::{Authority, Identity, IdentityError, PrivateKey, decode_pem, save_trust_list, wall_ms};
 use std::path::PathBuf;
@@ -175,7 +175,7 @@ impl Keeper {
     /// Returns `false` if the change is in progress already.
     fn check_change(&self, change: &KeyChange) -> Result<bool, Refused> {
         let refuse = |kind, why: &str, hint: &str| Err((kind, format!("nothing was changed: {why}"), hint.to_owned()));
-        let is_allowed = |it: &&Cluster| matches!(change, KeyChange::Invited(_)) || it.is_quorate && it.view.is_some();
+        let is_allowed = |it: &&Cluster| matches!(change, KeyChange::Invited(..)) || it.is_quorate && it.view.is_some();
         let Some(cluster) = self.renewal.cluster().filter(is_allowed) else {
             return refuse(Refusal::NotQuorate, "this partition has no quorum", "see: paceline quorum status");
         };
@@ -187,15 +187,14 @@ impl Keeper {
                 refuse(Refusal::NotFound, &format!("the cluster has no node {node}"), "see: paceline cluster keys show")
             }
             KeyChange::Renew(node) if !self.renewal.reports().contains_key(node) => {
-                let hint = "start it; if its certificate is refused, invite it again: paceline cluster invite";
-                refuse(Refusal::Unavailable, &format!("{node} is offline"), hint)
+                let hint = format!("start it; if its certificate is refused: paceline cluster invite {node}");
+                refuse(Refusal::Unavailable, &format!("{node} is offline"), &hint)
             }
             KeyChange::Renew(_) if !has_signer => {
                 let hint = format!("to create a new authority on this node: {REPLACE_COMMAND}");
                 refuse(Refusal::Unavailable, self.authority.as_ref().err().map_or(NO_SIGNER, String::as_str), &hint)
             }
-            KeyChange::Renew(_) => Ok(true),
-            KeyChange::Invited(_) => Ok(false),
+            KeyChange::Renew(_) | KeyChange::Invited(..) => Ok(true),
             KeyChange::ReplaceAuthority if self.renewal.is_replacing() && self.own_report().authority.is_some() => {
                 Ok(false)
             }
@@ -217,7 +216,7 @@ impl Keeper {
     fn apply_change(&mut self, change: KeyChange) -> Result<(), IdentityError> {
         match change {
             KeyChange::Renew(node) => self.step(Input::Renew(node)),
-            KeyChange::Invited(_) => {}
+            KeyChange::Invited(node, serial) => self.step(Input::Invited(node, Serial(serial))),
             KeyChange::ReplaceAuthority => {
                 let authority = Authority::create_successor(&self.present_identity())?;
                 authority.save(&self.directory.with_file_name("ca.new"))?;

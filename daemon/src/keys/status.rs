@@ -36,6 +36,10 @@ impl KeyStatus {
         let start = |it: &Risk| self.counts_from.get(&it.subject).copied().unwrap_or(now + MIN_DURATION);
         let counts_from: BTreeMap<_, _> = risks.iter().map(|it| (it.subject.clone(), start(it))).collect();
         risks.retain(|it| start(it) <= now);
+        risks.extend(renewal.former_signers().filter(|_| cluster.is_some()).map(|node| {
+            let text = format!("the former member {node} can still sign certificates. To replace the authority");
+            Risk::new(RiskKind::Certificate, format!("authority on {node}"), text).with_remedy(REPLACE_COMMAND)
+        }));
         KeyStatus { report, risks, deadline: counts_from.values().copied().filter(|it| *it > now).min(), counts_from }
     }
 }
@@ -77,7 +81,7 @@ pub(super) fn needs_new_keys(node: &NodeId, why: &str) -> Risk {
         "{node} cannot join with its certificate: {why}. Run `paceline cluster destroy` there, and on the node with the \
          authority"
     );
-    Risk::new(RiskKind::Certificate, node, text).with_remedy("paceline cluster invite")
+    Risk::new(RiskKind::Certificate, node, text).with_remedy(format!("paceline cluster invite {node}"))
 }
 
 fn find_risks(report: &KeysReport, validity: Duration, now_s: u64) -> Vec<Risk> {

@@ -92,6 +92,9 @@ pub enum Input {
     Signed(NodeId, String),
     /// An operator requests a new certificate for this node.
     Renew(NodeId),
+    /// A host gets a certificate for this node with this serial number. Quorum may depend on it, so the earlier ones
+    /// are revoked in the list, not in the CIB.
+    Invited(NodeId, Serial),
     /// This node has created an authority, and stored its key.
     Authority(AuthorityRecord),
     /// The deadline has passed.
@@ -210,6 +213,13 @@ impl Renewal {
         cluster.nodes.keys().filter(|node| !is_done(node)).cloned().collect()
     }
 
+    /// Returns the nodes whose hosts have had the key of the authority, and are no longer members.
+    pub fn former_signers(&self) -> impl Iterator<Item = &NodeId> {
+        let is_member = |node| self.cluster().is_none_or(|it| it.nodes.get(node) == Some(&Role::Member));
+        let signers = self.list.signers();
+        signers.filter(move |(node, at)| !is_member(*node) || self.list.is_revoked(node, *at)).map(|(node, _)| node)
+    }
+
     /// Returns `true` while more than one authority is trusted.
     #[must_use]
     pub fn is_replacing(&self) -> bool {
@@ -233,7 +243,7 @@ impl Renewal {
         };
         let is_list = matches!(input, Input::Received(_, Message::List(_)));
         self.handle_input(now, wall_ms, input);
-        self.reports.values().for_each(|it| self.list.record(&it.certificate));
+        self.reports.values().for_each(|it| self.list.record_report(it));
         let Some(cluster) = self.cluster.clone() else { return std::mem::take(&mut self.outputs) };
         self.attempts.retain(|_, it| it.retry_at > now);
         if cluster.is_quorate && cluster.view.is_some() {
@@ -295,6 +305,7 @@ impl Renewal {
                 self.outputs.push(if is_remote { Output::Send(node, message) } else { Output::Multicast(message) });
             }
             Input::Renew(node) => self.list.request_renewal(&node, wall_ms),
+            Input::Invited(node, serial) => self.list.revoke(&node, serial),
             Input::Authority(record) => self.list.merge(TrustList::new(record)),
             Input::Wake => {}
         }

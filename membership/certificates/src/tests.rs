@@ -251,6 +251,45 @@ fn a_revocation_covers_earlier_certificates_and_ends_the_renewals() {
 }
 
 #[test]
+fn an_invitation_revokes_earlier_certificates_on_all_members() {
+    let mut world = World::new(1);
+    world.run_for(Duration::from_secs(2));
+    let old = world.hosts[REMOTE].keys.certificate.clone();
+    world.toggle_power(REMOTE);
+    let serial = world.renewal(0).list().next_serial(&name(REMOTE), 0);
+    world.step(0, Input::Invited(name(REMOTE), serial));
+    world.hosts[REMOTE].keys.certificate.serial = serial;
+    world.run_for(Duration::from_secs(2));
+    assert!((0..REMOTE).all(|at| world.renewal(at).list().objection(&old, 0) == Some(Objection::Revoked)));
+}
+
+#[test]
+fn a_host_that_leaves_with_the_authority_is_known_until_that_is_replaced() {
+    let changes: [fn(&mut Cluster); 3] = [
+        |it| it.nodes.retain(|node, _| *node != name(0)),
+        |it| it.nodes.extend([(name(0), Role::Remote)]),
+        |it| it.revoked_below.extend([(name(0), 1 << 50)]),
+    ];
+    for change in changes {
+        let mut world = World::new(1);
+        // A remote node can claim anything.
+        world.hosts[REMOTE].keys.authority = Some(Serial(1));
+        world.step(REMOTE, Input::Keys(world.hosts[REMOTE].keys.clone()));
+        world.run_for(Duration::from_secs(2));
+        world.toggle_power(0);
+        world.run_for(Duration::from_secs(2));
+        let former = |world: &World| Vec::from_iter(world.renewal(1).former_signers().cloned());
+        assert_eq!(former(&world), [], "the node is only offline");
+        let mut cluster = world.renewal(1).cluster().unwrap().clone();
+        change(&mut cluster);
+        world.step(1, Input::Cluster(cluster));
+        assert_eq!(former(&world), [name(0)]);
+        world.replace_authority(1);
+        assert_eq!(former(&world), []);
+    }
+}
+
+#[test]
 fn a_remote_node_can_only_report_its_own_keys() {
     let mut world = World::new(1);
     world.run_for(Duration::from_secs(5));
@@ -271,7 +310,8 @@ fn a_remote_node_can_only_report_its_own_keys() {
 fn messages_and_lists_have_these_bytes() {
     let certificate = r#"{"authority":1,"serial":2,"node":"a","role":"member","fingerprint":"f","expires_ms":3}"#;
     let authority = r#"{"serial":1,"pem":"p","endorsement":{"member":"m","authority":"a"}}"#;
-    let node = format!(r#"{{"current":{certificate},"issued":2,"renew_below":0,"left_below":0,"revoked_below":0}}"#);
+    let serials = r#""issued":2,"renew_below":0,"left_below":0,"revoked_below":0,"signer_of":[1,2]"#;
+    let node = format!(r#"{{"current":{certificate},{serials}}}"#);
     let list = format!(r#"{{"authority":{authority},"earlier":[],"retired_below":1,"nodes":{{"a":{node}}}}}"#);
     let report = format!(r#"{{"certificate":{certificate},"pem":"p","next_key":"k","authority":1,"problem":null}}"#);
     let json = format!(r#"[{{"report":[{report},{list},7]}},{{"list":{list}}},{{"issued":["a","p",{list}]}}]"#);

@@ -1,5 +1,6 @@
 //! Authorities of a cluster, and the last certificate of each node. Lists are merged, in any order.
 
+use crate::Report;
 use config::{Config, NodeId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -87,6 +88,8 @@ struct NodeRecord {
     left_below: Serial,
     /// Certificates below this serial number are revoked.
     revoked_below: Serial,
+    /// Last authority whose key the node has reported, and the certificate of the node at that time.
+    signer_of: Option<(Serial, Serial)>,
 }
 
 /// Reason to refuse a certificate with a valid signature.
@@ -160,6 +163,12 @@ impl TrustList {
         self.nodes.get(node)?.current.as_ref()
     }
 
+    /// Returns the nodes that have had the key of the present authority, each with its last certificate at that time.
+    pub fn signers(&self) -> impl Iterator<Item = (&NodeId, Serial)> {
+        let all = self.nodes.iter().filter_map(|(node, it)| Some((node, it.signer_of?)));
+        all.filter_map(|(node, (authority, serial))| (authority == self.authority.serial).then_some((node, serial)))
+    }
+
     /// Returns the reason to refuse a certificate at this time, in milliseconds since 1970.
     #[must_use]
     pub fn objection(&self, certificate: &Certificate, wall_ms: u64) -> Option<Objection> {
@@ -213,6 +222,7 @@ impl TrustList {
             own.renew_below = own.renew_below.max(theirs.renew_below);
             own.left_below = own.left_below.max(theirs.left_below);
             own.revoked_below = own.revoked_below.max(theirs.revoked_below);
+            own.signer_of = own.signer_of.max(theirs.signer_of);
         }
     }
 
@@ -241,6 +251,15 @@ impl TrustList {
     pub fn of_members(&self) -> TrustList {
         let is_remote = |node: &NodeId| self.certificate(node).is_some_and(|it| it.role == Role::Remote);
         self.excerpt(|node| !is_remote(node) || self.nodes[node].left_below > Serial(0))
+    }
+
+    /// Records the certificate of a node, and that it has the key of the authority. Remote nodes could only claim that.
+    pub(crate) fn record_report(&mut self, Report { certificate, authority, .. }: &Report) {
+        self.record(certificate);
+        if certificate.role == Role::Member && *authority == Some(self.authority.serial) {
+            let record = self.record_of(&certificate.node);
+            record.signer_of = record.signer_of.max(authority.zip(Some(certificate.serial)));
+        }
     }
 
     /// Returns `true` if a certificate must be renewed, whatever its time is.

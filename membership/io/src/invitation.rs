@@ -13,7 +13,7 @@ use ring::rand::{SecureRandom, SystemRandom};
 use rustls::pki_types::{PrivatePkcs8KeyDer, ServerName};
 use rustls::{ClientConfig, ClientConnection, ServerConfig, ServerConnection, StreamOwned};
 use std::collections::VecDeque;
-use std::io::{self, Read, Write};
+use std::io::{self, IsTerminal, Read, Write};
 use std::net::{IpAddr, Shutdown, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
 use std::os::fd::{AsFd, BorrowedFd};
 use std::os::unix::net::UnixStream;
@@ -56,6 +56,9 @@ pub enum InvitationError {
     /// The text is not an invitation.
     #[error("this is not an invitation: expected ADDRESS:PORT/CODE")]
     Unreadable,
+    /// The text was in a command line.
+    #[error("an invitation must not be an argument, because all users of this host can read command lines")]
+    Exposed,
     /// The member did not reply, or a different program did.
     #[error("{address} did not accept the invitation: {reason}")]
     Refused {
@@ -208,6 +211,20 @@ fn receive_request(
 }
 
 impl InvitationText {
+    /// Reads the text from a prompt or standard input. `argument` is that of the command, and may only be `-`.
+    ///
+    /// # Errors
+    /// [`InvitationError::Exposed`] or [`InvitationError::Unreadable`].
+    pub fn read(argument: Option<&str>) -> Result<InvitationText, InvitationError> {
+        if argument.is_some_and(|it| it != "-") {
+            return Err(InvitationError::Exposed);
+        } else if io::stdin().is_terminal() {
+            // The text can be entered without the prompt.
+            let _ = write!(io::stderr(), "Invitation: ");
+        }
+        io::stdin().lines().next().and_then(Result::ok).unwrap_or_default().parse()
+    }
+
     /// Returns the port of the cluster.
     #[must_use]
     pub fn port(&self) -> u16 {

@@ -31,10 +31,22 @@ impl Step {
         Err(format!("{}\n{result}, missing: {missing:#?}\n{text}", self.command))
     }
 
-    /// Returns the shown lines that must appear in the output.
+    /// Returns the shown lines that must appear in the output. Prompts appear only on a terminal.
     pub fn shown_lines(&self) -> impl Iterator<Item = &str> {
-        self.shown.iter().map(String::as_str).filter(|line| !matches!(line.trim(), "" | "..."))
+        let lines = self.shown.iter().map(String::as_str);
+        lines.filter(|line| !matches!(line.trim(), "" | "..." | "Repeat it:") && entry_at(line).is_none())
     }
+
+    /// Returns the command, with the entry at its prompt as standard input.
+    pub fn with_input(&self) -> String {
+        let entry = self.shown.iter().find_map(|line| entry_at(line));
+        self.command.clone() + &entry.map(|it| format!(" <<'END'\n{it}\nEND")).unwrap_or_default()
+    }
+}
+
+/// Returns the text that the reader enters, if this line is a prompt. That for a secret does not show it.
+fn entry_at(line: &str) -> Option<&str> {
+    line.strip_prefix("Invitation: ").or(line.starts_with("Value of ").then_some("secret"))
 }
 
 /// Returns the pages of the book, and the README.
@@ -114,7 +126,7 @@ pub fn normalize(line: &str) -> String {
 fn run_step(step: &Step, home: &Path) -> Result<(), String> {
     let path = format!("{}:{}", programs::directory().display(), std::env::var("PATH").unwrap_or_default());
     let output = Command::new("/bin/sh")
-        .args(["-c", &step.command])
+        .args(["-c", &step.with_input()])
         .current_dir(home)
         .env("PATH", path)
         .env("PACELINE_SANDBOX", home.join("sandbox"))

@@ -138,7 +138,7 @@ impl PageHosts {
             Part::NewHost { node, file } => return self.replace(node, file.as_deref()),
             Part::Command { node, step } => (node, step),
         };
-        let command = self.adapt(&step.command);
+        let command = self.adapt(&step.with_input());
         println!("{node}# {command}");
         let (succeeded, text) = if command.starts_with("paceline cluster invite") {
             (true, self.invite(node, &command)?)

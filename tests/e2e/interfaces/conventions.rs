@@ -328,7 +328,7 @@ pub fn on_host() -> Result<(), String> {
     let hosts = Hosts::with_package("conventions", |_, _| Ok(()))?;
     let script = r#"set -ex
 paceline cluster start --dry-run && exit 1
-paceline cluster join "10.77.0.1:5405/$(printf %096d 0)" --dry-run
+printf 10.77.0.1:5405/%096d 0 | paceline cluster join --dry-run
 paceline cluster init shop --dry-run
 paceline cluster init shop --wait
 paceline cluster enable --yes --wait

@@ -1,15 +1,34 @@
 //! Creates a cluster of three hosts from scratch: the first one invites the others. No file is copied by hand.
 
-use crate::harness::programs::{self, run};
+use crate::harness::programs::{self, output, run};
 use crate::harness::sandbox::{POLL_INTERVAL, WAIT_TIMEOUT};
 use std::fs;
-use std::io::{BufRead, BufReader};
-use std::path::{Path, PathBuf};
+use std::io::{BufRead, BufReader, Write};
+use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::Instant;
 
 /// Loopback addresses that no other test uses.
 const ADDRESSES: [(&str, &str); 3] = [("alpha", "127.9.0.1"), ("beta", "127.9.0.2"), ("gamma", "127.9.0.3")];
+
+/// Address of the remote node.
+const WEB: &str = "127.9.0.5";
+
+/// Running `cluster invite`.
+struct Invitation {
+    text: String,
+    printed: Box<dyn Iterator<Item = String>>,
+}
+
+impl Invitation {
+    fn expect_line(&mut self, line: &str) -> Result<(), String> {
+        self.printed.find(|it| it == line).map(drop).ok_or(format!("`invite` did not print: {line}"))
+    }
+}
+
+fn expect_refusal(result: Result<String, String>, words: &str) -> Result<(), String> {
+    if result.as_ref().is_err_and(|it| it.contains(words)) { Ok(()) } else { Err(format!("not {words:?}: {result:?}")) }
+}
 
 /// Hosts that start with an empty directory.
 struct Machines {
@@ -38,12 +57,42 @@ impl Machines {
         self.until(node, "a reply", |_| true)
     }
 
-    /// Kills the processes of a host and deletes all its files.
-    fn lose(&mut self, node: &str) -> Result<(), String> {
-        for (_, child) in self.children.iter_mut().filter(|(name, _)| name == node) {
+    fn invite(&mut self, node: &str, words: &[&str]) -> Result<Invitation, String> {
+        let mut invite = Command::new(&self.paceline);
+        invite.arg("--socket").arg(self.home(node).join("run/control.sock")).args(["cluster", "invite"]).args(words);
+        invite.arg("--ca").arg(self.home(node).join("ca")).stdout(Stdio::piped());
+        let mut invite = invite.spawn().map_err(|error| error.to_string())?;
+        let lines = BufReader::new(invite.stdout.take().ok_or("no standard output")?).lines();
+        self.children.push(("invitation".to_owned(), invite));
+        let mut printed = Box::new(lines.map_while(Result::ok));
+        let text = printed.find(|line| line.contains(":5405/")).ok_or("`invite` printed no invitation")?;
+        Ok(Invitation { text, printed })
+    }
+
+    /// Lets a host join as the node `name`.
+    fn join(&self, invitation: &Invitation, host: &str, name: &str, address: &str) -> Result<String, String> {
+        let (input, mut writer) = std::io::pipe().map_err(|error| error.to_string())?;
+        writeln!(writer, "{}", invitation.text).map_err(|error| error.to_string())?;
+        let words = ["cluster", "join", "--name", name, "--address", address, "--no-start", "--directory"];
+        output(Command::new(&self.paceline).args(words).arg(self.home(host)).stdin(input))
+    }
+
+    /// Stops the daemon of a host, and waits until `witness` reports that.
+    fn stop(&self, node: &str, witness: &str) -> Result<(), String> {
+        self.ask(node, &["cluster", "stop", "--yes"])?;
+        self.ask(witness, &["wait", node, "offline"]).map(drop)
+    }
+
+    fn kill(&mut self, owner: &str) {
+        for (_, child) in self.children.iter_mut().filter(|(name, _)| name == owner) {
             let _ = child.kill();
             let _ = child.wait();
         }
+    }
+
+    /// Kills the processes of a host and deletes all its files.
+    fn lose(&mut self, node: &str) -> Result<(), String> {
+        self.kill(node);
         fs::remove_dir_all(self.home(node)).map_err(|error| error.to_string())
     }
 
@@ -89,59 +138,72 @@ pub fn from_nothing() -> Result<(), String> {
     fs::create_dir_all(&directory).map_err(|error| error.to_string())?;
     let paceline = programs::directory().join("paceline").display().to_string();
     let mut machines = Machines { directory, paceline: paceline.clone(), children: Vec::new() };
-    let settle = |home: &Path, name: &str, address: &str| {
-        let home = home.display().to_string();
-        ["--directory", &home, "--name", name, "--address", address, "--no-start"].map(str::to_owned)
-    };
     let [(first, address), others @ ..] = ADDRESSES;
-    let options = settle(&machines.home(first), first, address);
-    run(&paceline, &[&["cluster", "init", "born"][..], &options.each_ref().map(String::as_str)].concat())?;
+    let home = machines.home(first).display().to_string();
+    let options = ["--directory", &home, "--name", first, "--address", address, "--no-start"];
+    run(&paceline, &[&["cluster", "init", "born"][..], &options].concat())?;
     machines.start(first)?;
 
-    let (socket, ca) = (machines.home(first).join("run/control.sock"), machines.home(first).join("ca"));
-    let mut invite = Command::new(&paceline);
-    invite.arg("--socket").arg(socket).args(["cluster", "invite", "--nodes", "2", "--ca"]).arg(ca);
-    let mut invite = invite.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?;
-    let mut printed = BufReader::new(invite.stdout.take().ok_or("no standard output")?).lines().map_while(Result::ok);
-    machines.children.push(("invitation".to_owned(), invite));
-    let line = printed.find(|line| line.contains("cluster join")).ok_or("the invitation shows no command")?;
-    let ticket = line.split_whitespace().last().unwrap_or_default().to_owned();
+    let mut invitation = machines.invite(first, &["--nodes", "2"])?;
+    expect_refusal(run(&paceline, &["cluster", "join", invitation.text.trim()]), "must not be an argument")?;
     for (name, address) in others {
-        let options = settle(&machines.home(name), name, address);
-        run(&paceline, &[&["cluster", "join", &ticket][..], &options.each_ref().map(String::as_str)].concat())?;
+        machines.join(&invitation, name, name, address)?;
         machines.start(name)?;
-        let member = format!("{name} is a member");
-        printed.find(|line| *line == member).ok_or(format!("{name} did not become a member"))?;
+        invitation.expect_line(&format!("{name} is a member"))?;
     }
     machines.until("gamma", "three votes", |status| status.contains("Quorate: 3 of 3 votes"))?;
+    expect_refusal(machines.join(&invitation, "delta", "delta", "127.9.0.4"), "did not accept the invitation")?;
     add_remote_node(&mut machines)?;
-    // The invitation was for two nodes, which have joined.
-    let options = settle(&machines.home("delta"), "delta", "127.9.0.4");
-    let late = run(&paceline, &[&["cluster", "join", &ticket][..], &options.each_ref().map(String::as_str)].concat());
-    if late.is_ok() || machines.home("delta").exists() {
-        return Err("a fourth host joined with an invitation for two".to_owned());
-    }
-    from_backup(&mut machines)
+    from_backup(&mut machines)?;
+    remove_authority(&mut machines)
 }
 
-/// Invites a remote node, which shows the status a moment later.
+/// Invites a remote node. Another host gets its name only while it is offline, and if the invitation has this name.
 fn add_remote_node(machines: &mut Machines) -> Result<(), String> {
-    let (socket, ca) = (machines.home("alpha").join("run/control.sock"), machines.home("alpha").join("ca"));
-    let mut invite = Command::new(&machines.paceline);
-    invite.arg("--socket").arg(socket).args(["cluster", "invite", "--remote", "--ca"]).arg(ca);
-    let mut invite = invite.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?;
-    let mut printed = BufReader::new(invite.stdout.take().ok_or("no standard output")?).lines().map_while(Result::ok);
-    machines.children.push(("invitation".to_owned(), invite));
-    let line = printed.find(|line| line.contains("cluster join")).ok_or("the invitation shows no command")?;
-    let ticket = line.split_whitespace().last().unwrap_or_default();
-    let home = machines.home("web1").display().to_string();
-    let options = ["--directory", &home, "--name", "web1", "--address", "127.9.0.5", "--no-start"];
-    run(&machines.paceline, &[&["cluster", "join", ticket][..], &options].concat())?;
+    let mut invitation = machines.invite("alpha", &["--remote", "--nodes", "2"])?;
+    machines.join(&invitation, "web1", "web1", WEB)?;
     machines.start("web1")?;
-    printed.find(|line| line == "web1 is a remote node").ok_or("web1 did not become a remote node")?;
+    invitation.expect_line("web1 is a remote node")?;
     machines.until("web1", "its own status", |status| status.contains("remote, this node"))?;
-    machines.ask("web1", &["cluster", "stop"])?;
-    machines.lose("web1")
+    expect_refusal(machines.join(&invitation, "next", "web1", WEB), "web1 is online")?;
+    expect_refusal(machines.join(&invitation, "next", "WEB1", "127.9.0.6"), "upper and lower case")?;
+    machines.stop("web1", "alpha")?;
+    expect_refusal(machines.join(&invitation, "next", "web1", WEB), "paceline cluster invite web1")?;
+    machines.kill("invitation");
+
+    let mut invitation = machines.invite("alpha", &["web1"])?;
+    expect_refusal(machines.join(&invitation, "next", "web2", WEB), "not for web2")?;
+    machines.join(&invitation, "next", "web1", WEB)?;
+    machines.until("beta", "the revocation", |status| status.contains("web1 cannot join with its certificate"))?;
+    machines.lose("web1")?;
+    machines.start("next")?;
+    invitation.expect_line("web1 is a remote node")?;
+    machines.ask("next", &["cluster", "stop"])?;
+    machines.lose("next")
+}
+
+/// The node with the authority is removed by a command, and the next one with a cluster file.
+fn remove_authority(machines: &mut Machines) -> Result<(), String> {
+    machines.ask("alpha", &["fencing", "confirm", "web1", "--yes"])?;
+    if machines.ask("alpha", &["node", "remove", "web1", "--yes"])?.contains("authority") {
+        return Err("the authority was replaced for a node that never had it".to_owned());
+    }
+    machines.ask("gamma", &["cluster", "keys", "replace-authority"])?;
+    machines.stop("gamma", "beta")?;
+    let printed = machines.ask("beta", &["node", "remove", "gamma", "--yes"])?;
+    if !printed.contains("the old authority is no longer trusted") {
+        return Err(format!("the removed host can still sign certificates:\n{printed}"));
+    }
+    let mut invitation = machines.invite("beta", &[])?;
+    machines.join(&invitation, "delta", "delta", "127.9.0.4")?;
+    machines.start("delta")?;
+    invitation.expect_line("delta is a member")?;
+    machines.stop("beta", "alpha")?;
+    let file = machines.home("cluster.toml").display().to_string();
+    fs::write(&file, machines.ask("alpha", &["config", "show"])?).map_err(|error| error.to_string())?;
+    machines.ask("alpha", &["node", "remove", "beta", "--file", &file])?;
+    machines.ask("alpha", &["apply", &file, "--yes"])?;
+    machines.until("delta", "the risk", |status| status.contains("beta can still sign certificates"))
 }
 
 /// One host is lost, then all are. Each is restored from the same backup.

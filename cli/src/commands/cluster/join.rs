@@ -6,10 +6,10 @@ use super::{arbiter, keys, path};
 use crate::commands::Context;
 use crate::commands::run_options::RunOptions;
 use api::ConfigBase;
-use api::control::{ControlRequest, ControlResponse};
-use api::summary::NodeCondition;
-use certificates::Role;
-use client::{Client, Failure, REPLY_TIMEOUT};
+use api::control::{ControlRequest, ControlResponse, KeyChange};
+use api::summary::Summary;
+use certificates::{Role, SigningOrder};
+use client::{Client, Failure, REPLY_TIMEOUT, wall_ms};
 use config::{Config, NodeId, parse_duration};
 use membership_io::{Invitation, InvitationText, JoinReply, JoinRequest, KeyFiles, PrivateKey};
 use std::net::{IpAddr, SocketAddr};
@@ -25,9 +25,12 @@ const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Invite {
+    /// Names under which hosts can join; required for nodes that are in the cluster file (default: any new name)
+    #[arg(value_name = "NODE", conflicts_with_all = ["nodes", "arbiter"])]
+    names: Vec<NodeId>,
     /// Number of hosts that can join
     #[arg(long, value_name = "NUMBER", default_value_t = 1)]
-    nodes: u32,
+    nodes: u16,
     /// Let the hosts join as remote nodes: they run resources, but have no vote
     #[arg(long)]
     remote: bool,
@@ -49,9 +52,8 @@ pub(crate) struct Invite {
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Join {
-    /// Invitation printed by `paceline cluster invite`; `-` reads it from standard input, so that other users of this
-    /// host cannot see it
-    invitation: String,
+    #[arg(hide = true)]
+    invitation: Option<String>,
     #[command(flatten)]
     machine: HostOptions,
 }
@@ -67,30 +69,31 @@ pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure
     })?;
     let invitation =
         Invitation::open(address).map_err(|error| Failure::refused("cannot create an invitation").because(error))?;
+    // Each host uses up one entry: its name, or `None` for a new name of its choice.
+    let mut open: Vec<_> = args.names.iter().map(Some).collect();
+    open.resize(open.len().max(args.nodes.into()), None);
+    let hosts = api::format_count(open.len(), "host");
     if args.how.dry_run {
-        return context
-            .end_dry_run(&format!("wait at {address} for {}", api::format_count(args.nodes as usize, "host")));
+        return context.end_dry_run(&format!("wait at {address} for {hosts}"));
     }
-    let text = invitation.text();
     context.output.print(&format!(
-        "Run this on {}:\n\n    {}\n\nWaiting for it. Anyone who has this command can join, so \
-         keep it secret.\n",
-        if args.nodes == 1 { "the new host".to_owned() } else { format!("each of the {} new hosts", args.nodes) },
-        if args.arbiter { format!("paceline-arbiter join {text}") } else { format!("paceline cluster join {text}") },
+        "Run `{}` on {hosts}, and enter this invitation:\n\n    {}\n\n\
+         Waiting. Anyone who has the invitation can join, so keep it secret.\n",
+        if args.arbiter { "paceline-arbiter join" } else { "paceline cluster join" },
+        invitation.text(),
     ));
     let until = Instant::now() + args.valid_for;
-    let mut left = args.nodes;
-    while left > 0 {
+    while !open.is_empty() {
         let mut joined = Err("no node joined".to_owned());
         let caller = invitation.answer_request(until, |question| {
             let unreadable = |_| "invalid request: both hosts must have the same version".to_owned();
             let request = serde_json::from_slice(question).map_err(unreadable);
-            joined = request.and_then(|it| admit_host(&it, args, ring, context).map(|reply| (it, reply)));
+            joined = request.and_then(|it| admit_host(&it, args, &open, ring, context).map(|reply| (it, reply)));
             serde_json::to_vec(&joined.as_ref().map(|(_, reply)| reply)).expect("a reply can be written as JSON")
         });
         match (caller, joined) {
             (Ok(None), _) => {
-                return Err(Failure::refused(format!("the invitation expired; hosts still missing: {left}"))
+                return Err(Failure::refused(format!("the invitation expired; hosts still missing: {}", open.len()))
                     .hint("invite again: paceline cluster invite"));
             }
             (Ok(Some(from)), Ok((JoinRequest::Arbiter { address, port, fingerprint }, _))) => {
@@ -98,7 +101,8 @@ pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure
                 return arbiter::add(&address, &fingerprint, context);
             }
             (Ok(Some(from)), Ok((JoinRequest::Node { node, .. }, _))) => {
-                left -= 1;
+                let used = open.iter().position(|it| it.is_none_or(|name| *name == node));
+                open.remove(used.expect("the host was admitted"));
                 context.output.line(&format!("{node} ({from}) received its certificate"));
                 let mut client = context.connect()?;
                 if active_config(&mut client)?.0.is_remote(&node) {
@@ -110,7 +114,12 @@ pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure
                 }
             }
             (Ok(Some(from)), Err(why)) => context.output.line(&format!("{from} was refused: {why}")),
-            (Err(error), _) => context.output.line(&format!("connection lost while a node was joining: {error}")),
+            // The host may have received its certificate, so it must not get another attempt.
+            (Err(error), Ok(_)) => {
+                let failure = Failure::refused("connection lost while a host was joining").because(error);
+                return Err(failure.hint("invite it again: paceline cluster invite NODE"));
+            }
+            (Err(error), _) => context.output.line(&format!("connection lost to a host that was refused: {error}")),
         }
     }
     Ok(())
@@ -136,6 +145,7 @@ fn active_config(client: &mut Client) -> Result<(Config, String, ConfigBase), Fa
 fn admit_host(
     request: &JoinRequest,
     args: &Invite,
+    open: &[Option<&NodeId>],
     ring: Option<SocketAddr>,
     context: &Context<'_>,
 ) -> Result<JoinReply, String> {
@@ -153,45 +163,55 @@ fn admit_host(
     let admitted = || -> Result<JoinReply, Failure> {
         let mut client = context.connect()?;
         let (config, text, base) = active_config(&mut client)?;
-        if let Some(known) = config.nodes.get(&node) {
-            // The same host can repeat its request if it lost the reply or its files. Nodes of a Pacemaker cluster are
-            // known before they join.
-            if !known.addresses.contains(&address.to_string()) {
-                let text = format!("node {node} already exists, at {}", known.addresses.join(", "));
-                return Err(Failure::refused(text).hint("use another name for the new node: --name NAME"));
-            }
+        if is_online(&node, &client.request_status()?) {
+            return Err(Failure::refused(format!("node {node} is online; for another name: join --name NAME")));
         }
-        let role = match (config.nodes.contains_key(&node), is_remote) {
-            (true, false) => Role::in_config(&config, &node),
-            (true, true) if !config.is_remote(&node) => {
-                let text = format!("node {node} is a member, and the invitation is for remote nodes");
-                return Err(Failure::refused(text).hint("use another name for the new node: --name NAME"));
-            }
-            (_, true) => Role::Remote,
-            (false, false) => Role::Member,
-        };
-        let authority = keys::load_authority(&args.ca, context)?.with_validity(config.cluster.certificate_validity);
+        let role = invited_role(&node, address, open, is_remote, &config).map_err(Failure::refused)?;
+        let authority = keys::load_authority(&args.ca, context)?;
+        let (trust, validity) = (authority.trust_list(), config.cluster.certificate_validity);
+        let serial = trust.next_serial(&node, wall_ms());
         let certificate = authority
-            .certify(&node, role, key.clone())
+            .sign(&SigningOrder { node: node.clone(), role, key: key.clone(), serial, validity })
             .map_err(|error| Failure::refused("cannot create the certificate").because(error))?;
-        let file = if config.nodes.contains_key(&node) {
-            client.request_change(&ControlRequest::ChangeKeys {
-                change: api::control::KeyChange::Invited(node.clone()),
-            })?;
-            text
-        } else {
-            let file = with_node(&text, &node, address, is_remote)?;
+        let mut file = text;
+        if !config.nodes.contains_key(&node) {
+            file = with_node(&file, &node, address, is_remote)?;
             client.request_change(&ControlRequest::apply(file.clone(), Some(base)))?;
-            file
+        }
+        // A new name may be that of a node which was removed with `apply`.
+        client.request_change(&ControlRequest::ChangeKeys { change: KeyChange::Invited(node.clone(), serial.0) })?;
+        let (trust, file) = match role {
+            Role::Member => (trust.clone(), file),
+            Role::Remote => (trust.of_members(), config::file_for_remote_nodes(&file)),
         };
-        let file = if role == Role::Remote { config::file_for_remote_nodes(&file) } else { file };
-        Ok(JoinReply {
-            cluster: config.cluster.name,
-            trust: authority.trust_list().clone(),
-            node: Some((certificate, file)),
-        })
+        Ok(JoinReply { cluster: config.cluster.name, trust, node: Some((certificate, file)) })
     };
     admitted().map_err(|failure| failure.to_string())
+}
+
+/// Returns the role that an invitation gives to a host with this name and address, which are only its claims.
+fn invited_role(
+    node: &NodeId,
+    address: IpAddr,
+    open: &[Option<&NodeId>],
+    is_remote: bool,
+    config: &Config,
+) -> Result<Role, String> {
+    let is_named = open.contains(&Some(node));
+    match config.nodes.get(node) {
+        None if is_named || open.contains(&None) => Ok(if is_remote { Role::Remote } else { Role::Member }),
+        None => Err(format!("the invitation is not for {node}; for another name: join --name NAME")),
+        Some(_) if !is_named => Err(format!("node {node} exists; to invite it: paceline cluster invite {node}")),
+        Some(known) if is_remote && !known.is_remote() => {
+            Err(format!("{node} is a member: invite it without --remote"))
+        }
+        Some(known) if known.addresses.contains(&address.to_string()) => Ok(Role::in_config(config, node)),
+        Some(known) => Err(format!("node {node} already exists, at {}", known.addresses.join(", "))),
+    }
+}
+
+fn is_online(node: &NodeId, summary: &Summary) -> bool {
+    summary.nodes.iter().any(|it| it.name == *node && it.state.is_member())
 }
 
 /// Waits until a new node is online.
@@ -200,12 +220,7 @@ fn wait_until_online(node: &NodeId, client: &mut Client) -> Result<(), Failure> 
     loop {
         // A remote node refuses requests until it has a connection to a member.
         let reply = client.request(&ControlRequest::Status, REPLY_TIMEOUT);
-        if let Ok(ControlResponse::Summary(summary)) = &reply
-            && summary.nodes.iter().any(|it| {
-                it.name == *node
-                    && matches!(it.state, NodeCondition::Online | NodeCondition::Standby | NodeCondition::Maintenance)
-            })
-        {
+        if matches!(&reply, Ok(ControlResponse::Summary(summary)) if is_online(node, summary)) {
             return Ok(());
         }
         if began.elapsed() > JOIN_TIMEOUT {
@@ -278,16 +293,9 @@ fn with_node(text: &str, node: &NodeId, address: IpAddr, is_remote: bool) -> Res
 }
 
 pub(super) fn join(args: &Join, context: &Context<'_>) -> Result<(), Failure> {
-    let invitation = match args.invitation.as_str() {
-        "-" => std::io::read_to_string(std::io::stdin())
-            .map_err(|error| Failure::usage("cannot read the invitation from standard input").because(error))?,
-        given => given.to_owned(),
-    };
-    let ticket: InvitationText = invitation.parse().map_err(|error| {
-        Failure::usage("cannot join").because(error).hint(
-            "copy the complete command that `paceline cluster invite` \
-         prints",
-        )
+    let ticket = InvitationText::read(args.invitation.as_deref()).map_err(|error| {
+        let hint = "enter it at the prompt of `paceline cluster join`; if it was an argument, first invite again";
+        Failure::usage("cannot join").because(error).hint(hint)
     })?;
     let machine = &args.machine;
     machine.expect_fresh()?;
@@ -341,6 +349,27 @@ pub(super) fn join(args: &Join, context: &Context<'_>) -> Result<(), Failure> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_host_gets_only_a_name_and_a_role_that_the_invitation_allows() {
+        let file = "[cluster]\nname = 'c'\n[nodes]\nalpha.addresses = ['10.0.0.1']\n\
+                    web = { addresses = ['10.0.0.2'], role = 'remote' }\n";
+        let config = config::parse(file).config.unwrap();
+        let role = |claimed: &str, host: u8, named: &str, is_remote| {
+            let (node, named) = (NodeId::new(claimed).unwrap(), NodeId::new(named).ok());
+            invited_role(&node, IpAddr::from([10, 0, 0, host]), &[named.as_ref()], is_remote, &config).ok()
+        };
+        for is_remote in [false, true] {
+            let of_new = Some(if is_remote { Role::Remote } else { Role::Member });
+            assert_eq!([role("new", 9, "", is_remote), role("new", 9, "new", is_remote)], [of_new; 2]);
+            assert_eq!(role("web", 2, "web", is_remote), Some(Role::Remote));
+            for (claimed, host, named) in [("web", 2, ""), ("alpha", 1, ""), ("alpha", 1, "web"), ("new", 9, "web")] {
+                assert_eq!(role(claimed, host, named, is_remote), None, "{claimed} with an invitation for {named:?}");
+            }
+        }
+        assert_eq!(role("alpha", 1, "alpha", false), Some(Role::Member));
+        assert_eq!([role("alpha", 1, "alpha", true), role("alpha", 9, "alpha", false)], [None; 2]);
+    }
 
     #[test]
     fn a_node_is_added_and_comments_stay() {

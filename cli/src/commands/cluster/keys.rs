@@ -266,14 +266,21 @@ fn check_owner(certificate: &str, node: &NodeId, report: &KeysReport) -> Result<
     }
 }
 
-/// Revokes the certificates of a node that was removed. Otherwise its old host could join as a later node of this name.
+/// Revokes the certificates of a node that was removed, and replaces the authority if its host could sign new ones.
 pub(in crate::commands) fn revoke_removed(node: &str, context: &Context<'_>) -> Result<(), Failure> {
     let Ok(node) = NodeId::new(node) else { return Ok(()) };
-    let (_, trust) = context.connect()?.request_keys()?;
+    let mut client = context.connect()?;
+    let (_, trust) = client.request_keys()?;
+    let was_signer = trust.signers().any(|(it, _)| *it == node);
     let certificate = trust.certificate(&node).map(|it| it.fingerprint.clone());
     let serials_below = Some(trust.next_serial(&node, wall_ms()).0);
     let done = format!("the certificate of {node} was revoked");
-    context.request_change(&ControlRequest::Revoke(Revocation { node, certificate, serials_below }), &done, None)
+    context.request_change(&ControlRequest::Revoke(Revocation { node, certificate, serials_below }), &done, None)?;
+    if !was_signer {
+        return Ok(());
+    }
+    context.output.line("its host had the key of the certificate authority, so the authority is replaced");
+    replace_authority(RunOptions::default(), &mut client, context)
 }
 
 /// Loads the authority in `directory`, if it is the one that the cluster uses.

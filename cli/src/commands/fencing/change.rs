@@ -10,7 +10,7 @@ use config_edit::{FileChange, FilePart};
 pub(crate) enum DeviceCommand {
     /// Create a fence device in the cluster file
     ///
-    /// paceline fencing create alpha-bmc ipmi ip=10.9.0.1 username=fence password=SECRET nodes=alpha
+    /// paceline fencing create alpha-bmc ipmi ip=10.9.0.1 username=fence password='${secret:bmc}' nodes=alpha
     Create {
         /// Name, agent, parameters, and the nodes that the device can fence: nodes=alpha,beta, or nodes=alpha:1,beta:2
         /// with the device's names for them

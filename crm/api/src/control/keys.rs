@@ -49,8 +49,8 @@ pub struct CertificateReport {
 pub enum KeyChange {
     /// Gives this online node a new key and certificate.
     Renew(NodeId),
-    /// Records in the audit log that this node has received a certificate by invitation.
-    Invited(NodeId),
+    /// Revokes the certificates of this node below the serial number of the one that it gets by invitation.
+    Invited(NodeId, u64),
     /// Creates an authority on this member, unless it has that of a replacement in progress.
     ReplaceAuthority,
 }

@@ -9,8 +9,9 @@ const GUIDE: &str = include_str!("../../../../docs/arbiter.md");
 const CLUSTER: &str = "```console
 alpha# paceline cluster init shop
 alpha# paceline cluster invite
-    paceline cluster join 10.0.0.1:5405/000000000000...
-beta# paceline cluster join 10.0.0.1:5405/000000000000...
+    10.0.0.1:5405/000000000000...
+beta# paceline cluster join
+Invitation: 10.0.0.1:5405/000000000000...
 ```";
 
 pub fn every_command() -> Result<(), String> {
@@ -32,7 +33,7 @@ pub fn every_command() -> Result<(), String> {
         |node, line: &str| page.hosts.run(node, &["sh", "-c", &line.replace("FILE", &printed.to_string_lossy())]);
     shell("alpha", "systemd-run sh -c 'paceline cluster invite --arbiter >FILE 2>&1'")?;
     page.wait_for("the invitation", || shell("alpha", "grep Waiting FILE").is_ok())?;
-    shell("gamma", "$(grep arbiter FILE) --address 10.77.0.99")?;
+    shell("gamma", "grep :5405/ FILE | paceline-arbiter join --address 10.77.0.99")?;
     page.wait_for("the previous file", || shell("alpha", "grep 'does not vote; the previous' FILE").is_ok())?;
 
     // An arbiter that has missed two new authorities accepts the nodes, and then trusts only the last one.

@@ -15,8 +15,8 @@
       ansible.builtin.shell: |
         systemctl stop paceline-invite 2>/dev/null
         systemd-run --quiet --collect --unit paceline-invite -p RuntimeDirectory=paceline-invite -p RuntimeDirectoryMode=0700 \
-          sh -c 'exec paceline cluster invite --valid-for 5m {{ "--remote" if paceline_host.is_remote else "" }} >/run/paceline-invite/output'
-        until grep -qs 'paceline cluster join' /run/paceline-invite/output; do
+          sh -c 'exec paceline cluster invite {{ paceline_node_name }} --valid-for 5m {{ "--remote" if paceline_host.is_remote else "" }} >/run/paceline-invite/output'
+        until grep -qs '^Waiting' /run/paceline-invite/output; do
           systemctl is-active --quiet paceline-invite || { journalctl -u paceline-invite -n 10 -o cat >&2; exit 1; }
           sleep 0.1
         done
@@ -24,7 +24,7 @@
       changed_when: true
 
     - name: Read the invitation
-      ansible.builtin.command: sed -n 's/^ *paceline cluster join //p' /run/paceline-invite/output
+      ansible.builtin.command: sed -n 's/^    //p' /run/paceline-invite/output
       delegate_to: "{{ paceline_inviter }}"
       register: paceline_invitation
       changed_when: false
@@ -32,7 +32,7 @@
 
     - name: Join the cluster
       ansible.builtin.command:
-        argv: "{{ ['paceline', 'cluster', 'join', '-'] + paceline_host_options }}"
+        argv: "{{ ['paceline', 'cluster', 'join'] + paceline_host_options }}"
         stdin: "{{ paceline_invitation.stdout }}"
         creates: /etc/paceline/local.toml
       no_log: true

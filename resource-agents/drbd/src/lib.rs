@@ -13,6 +13,9 @@ use client::{Client, DaemonOptions, Failure, Output, wall_ms};
 use config::NodeId;
 use std::collections::BTreeSet;
 use std::fs::File;
+use std::io;
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
 use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -22,6 +25,9 @@ const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// Time for the daemon to restart.
 const DAEMON_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Time after which a wait for another handler is logged.
+const LONG_WAIT: Duration = Duration::from_secs(2);
 
 /// Exit status of `fence-peer`, as DRBD defines it. With all other statuses, DRBD neither resumes writes nor promotes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,11 +59,15 @@ pub fn run(name: &str) -> u8 {
         _ => Err(Failure::usage(format!("unknown DRBD handler {name:?}"))),
     });
     result.unwrap_or_else(|failure| {
-        // The kernel discards the output of its handlers.
-        let _ = Command::new("logger").args(["-t", "paceline", &format!("DRBD handler {name}: {failure}")]).status();
+        log(&format!("DRBD handler {name}: {failure}"));
         failure.print_error(false);
         HandlerStatus::Failed as u8
     })
+}
+
+/// Writes to the system log, because the kernel discards the output of its handlers.
+fn log(text: &str) {
+    let _ = Command::new("logger").args(["-t", "paceline", text]).status();
 }
 
 impl HandlerCall {
@@ -163,12 +173,24 @@ fn are_up_to_date(states: &str) -> bool {
     states.peek().is_some() && states.all(|state| state == "UpToDate")
 }
 
-/// Connects to the daemon and locks its directory, so that only one handler changes the records at a time.
+/// Connects to the daemon and takes the lock, so that only one handler changes the records at a time.
 fn connect() -> Result<(Client, File), Failure> {
     let client = DaemonOptions::default().connect(&Output::new())?;
-    let lock = client.socket().parent().map_or_else(|| File::open("."), File::open);
-    let lock = lock.and_then(|directory| directory.lock().map(|()| directory));
-    Ok((client, lock.map_err(|error| Failure::refused("cannot lock the directory of the daemon").because(error))?))
+    let path = client.socket().with_file_name("drbd.lock");
+    Ok((client, lock(&path, log).map_err(|error| Failure::cannot("lock", &path, error))?))
+}
+
+/// Locks a file that only its owner can open: every user who can read a file can hold its lock.
+fn lock(path: &Path, log: impl FnOnce(&str)) -> io::Result<File> {
+    let (file, began) = (File::options().create(true).append(true).mode(0o600).open(path)?, Instant::now());
+    while file.try_lock().is_err() {
+        if began.elapsed() > LONG_WAIT {
+            log(&format!("a DRBD handler waits for another one, which has locked {}; see: lslocks", path.display()));
+            return file.lock().map(|()| file);
+        }
+        sleep(RETRY_PAUSE / 10);
+    }
+    Ok(file)
 }
 
 /// Returns the nodes whose copies are recorded as outdated.
@@ -230,5 +252,17 @@ mod tests {
         ] {
             assert_eq!(are_up_to_date(states), expected, "{states:?}");
         }
+    }
+
+    #[test]
+    fn only_the_owner_can_hold_the_lock_and_a_long_wait_is_logged() {
+        use std::os::unix::fs::MetadataExt;
+        let path = std::env::temp_dir().join(format!("paceline-drbd-{}.lock", std::process::id()));
+        let first = lock(&path, |text| panic!("{text}")).unwrap();
+        assert_eq!(first.metadata().unwrap().mode() & 0o777, 0o600);
+        let began = Instant::now();
+        let _second = lock(&path, move |_| drop(first)).unwrap();
+        assert!(began.elapsed() > LONG_WAIT && File::open(&path).unwrap().try_lock().is_err());
+        std::fs::remove_file(&path).unwrap();
     }
 }

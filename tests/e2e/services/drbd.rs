@@ -15,10 +15,13 @@ pub fn handlers() -> Result<(), String> {
     sandbox::with_nodes(&PAIR, &rest, |sandbox| {
         let call = |node: &str, peer: &str, handler: &str| {
             let environment = format!("PATH=\"$PWD:$PATH\" DRBD_RESOURCE=shop DRBD_PEERS={peer}");
-            sandbox.shell(node, &format!("{environment} paceline drbd {handler}"))
+            sandbox.shell(node, &format!("{environment} timeout 60 paceline drbd {handler}"))
         };
         let outdated =
             |node: &str| sandbox.status(node).map(|status| status["risks"].to_string().contains("shop on beta"));
+        // Every user can hold this lock on a real host.
+        let directory = std::fs::File::open(sandbox.node_file("alpha", "")).map_err(|error| error.to_string())?;
+        directory.lock().map_err(|error| error.to_string())?;
         call("alpha", "beta", "fence-peer")?.expect_output(4, &[])?;
         sandbox.expect_status_text("beta", &["the DRBD resource shop is outdated on beta", "drbdadm status shop"])?;
         call("beta", "alpha", "fence-peer")?.expect_output(6, &[])?;

@@ -155,4 +155,13 @@ mod tests {
             assert!(unit.lines().any(|written| written == line), "{line} is not in the unit");
         }
     }
+
+    #[test]
+    fn the_unit_passes_no_privilege_on_to_services() {
+        let unit = include_str!("../../packaging/pacelined.service");
+        let inherited = ["LimitRTPRIO", "LimitMEMLOCK", "LimitNICE", "Nice", "CPUSchedulingPolicy", "OOMScoreAdjust"];
+        for setting in inherited.into_iter().chain(["AmbientCapabilities", "SecureBits", "NotifyAccess"]) {
+            assert!(!unit.lines().any(|line| line.starts_with(setting)), "{setting} is in the unit");
+        }
+    }
 }

@@ -31,7 +31,7 @@ pub(crate) fn raise_priority(token: Duration) -> (&'static str, Option<String>) 
     if set_nice(HEARTBEAT_NICE).is_ok() {
         let warning = format!(
             "token = {} ms is too short without real-time scheduling (SCHED_RR: {refused}); \
-             set LimitRTPRIO=50 in the daemon's systemd unit, or token to {} ms or more",
+             give the daemon CAP_SYS_NICE, or set token to {} ms or more",
             token.as_millis(),
             SAFE_TOKEN.as_millis()
         );
@@ -39,8 +39,7 @@ pub(crate) fn raise_priority(token: Duration) -> (&'static str, Option<String>) 
     }
     let warning = format!(
         "the ring thread has no real-time priority (SCHED_RR: {refused}): on a busy host, the cluster may consider \
-         this node lost. Start the daemon as root, or set LimitRTPRIO=50 and LimitMEMLOCK=infinity in its systemd \
-         unit"
+         this node lost. Start the daemon as root, with CAP_SYS_NICE"
     );
     ("ordinary", Some(warning))
 }

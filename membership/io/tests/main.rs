@@ -276,7 +276,7 @@ fn real_time_is_asked_for_and_what_is_denied_is_a_warning() {
     alpha.wait_for_view(1);
     let status = alpha.handle.as_ref().unwrap().status().unwrap();
     let warned =
-        alpha.seen.iter().any(|event| matches!(event, RingEvent::Warning(text) if text.contains("LimitRTPRIO")));
+        alpha.seen.iter().any(|event| matches!(event, RingEvent::Warning(text) if text.contains("CAP_SYS_NICE")));
     match status.scheduling {
         "SCHED_RR 50" | "nice -20" => assert!(!warned),
         "ordinary" => assert!(warned),

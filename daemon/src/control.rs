@@ -132,7 +132,7 @@ pub async fn listen(path: &Path) -> Result<UnixListener> {
 
 /// Accepts clients until the daemon ends.
 pub async fn serve_clients(
-    listener: UnixListener,
+    [shared, own]: [UnixListener; 2],
     inbox: mpsc::Sender<ClientEvent>,
     access: watch::Receiver<Access>,
     audit: AuditStore,
@@ -140,7 +140,7 @@ pub async fn serve_clients(
     let mut next = 0;
     let (places, strangers) = (Places::default(), Arc::new(Semaphore::new(MAX_UNAUTHORIZED)));
     loop {
-        let stream = match listener.accept().await {
+        let stream = match tokio::select! { it = shared.accept() => it, it = own.accept() => it } {
             Ok((stream, _)) => stream,
             Err(error) => {
                 tracing::warn!(%error, "a client could not connect to the control socket");

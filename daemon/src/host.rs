@@ -72,17 +72,18 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
         config: &Arc<Config>,
         key: &HostKey,
     ) -> Result<(Host<K, I>, HostEvents<K, I>)> {
-        let listener = control::listen(&local.control_socket).await?;
-        let (notes, leftovers) = InvocationRecords::open(&local.control_socket.with_file_name("invocations"))?;
+        let socket = &local.control_socket;
+        let listeners = [control::listen(socket).await?, control::listen(&api::control::root_socket(socket)).await?];
+        let (notes, leftovers) = InvocationRecords::open(&socket.with_file_name("invocations"))?;
         if leftovers > 0 {
             tracing::warn!(
                 "killed {leftovers} agent processes that the previous incarnation of this daemon left running"
             );
         }
         let (client_sender, clients) = mpsc::channel(1024);
-        let permissions = SocketPermissions::new(&local.control_socket, config);
+        let permissions = SocketPermissions::new(socket, config);
         let audit = AuditStore::start(local)?;
-        tokio::spawn(control::serve_clients(listener, client_sender, permissions.access(), audit.clone()));
+        tokio::spawn(control::serve_clients(listeners, client_sender, permissions.access(), audit.clone()));
         let (result_sender, results) = mpsc::unbounded_channel();
         let (changed_sender, changed) = mpsc::unbounded_channel();
         let (input_sender, inputs) = mpsc::unbounded_channel();
@@ -105,7 +106,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
         };
         let runner = RunnerOptions { env: agents_environment(local), notes: Some(notes), ..RunnerOptions::default() };
         let services = ServiceOptions {
-            directory: local.control_socket.with_file_name("services"),
+            directory: socket.with_file_name("services"),
             prefix: local.container_prefix.clone(),
             runner: runner.clone(),
         };

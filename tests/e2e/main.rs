@@ -226,6 +226,7 @@ fn untimed_tests() -> Vec<Test> {
         ("risks: visible on every node, and their remedies", Needs::Long(&[]), risks::produced_and_removed),
         ("risks: on three hosts with systemd", Needs::Long(risks::HOST_FILES), risks::on_hosts),
         ("security: an absurd ring number", Needs::Time, security::absurd_ring_number),
+        ("security: a full queue of connections", Needs::Nothing, security::full_queue),
         ("security: a false daemon", Needs::Root(security::FILES), security::false_daemon),
         ("edit: every command in docs/pacemaker/pcs.md", Needs::Time, pcs::every_command),
         ("edit: single commands change the running cluster", Needs::Nothing, edit::commands),

@@ -6,13 +6,12 @@ use std::fs::File;
 use std::io::{self, Read, Write, stdin, stdout};
 use std::net::Shutdown;
 use std::os::fd::AsFd;
-use std::os::unix::net::UnixStream;
 
 /// Copies standard input to the daemon, and its replies to standard output.
 pub(crate) fn run(context: &Context<'_>) -> Result<(), Failure> {
     let client = context.connect()?;
     let copy = || {
-        let replies = UnixStream::connect(client.socket())?;
+        let replies = client::connect_socket(client.socket())?;
         let mut requests = replies.try_clone()?;
         std::thread::spawn(move || {
             // An error means that the daemon closed the connection.

@@ -28,6 +28,7 @@ use fencing::{FencingPurpose, FencingRequest, HistoryEntry};
 use membership::Quorum;
 use resource_agents::Outcome;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// Version of this interface in its description.
@@ -44,6 +45,13 @@ pub const REBOOT_STATUS: u8 = 76;
 
 /// Maximum length of a request, in bytes.
 pub const MAX_REQUEST: usize = 4 * 1024 * 1024;
+
+/// Returns the path of a second socket, which only the daemon's user can open. Other users can fill the kernel's queue
+/// of connections to the control socket, which must not delay agents.
+#[must_use]
+pub fn root_socket(control_socket: &Path) -> PathBuf {
+    control_socket.with_file_name(format!("root.{}", control_socket.file_stem().unwrap_or_default().to_string_lossy()))
+}
 
 /// Names of Pacemaker's and Corosync's commands that `paceline` provides in the `PATH` of agents. Commands that it does
 /// not support are included: they fail with an error, instead of reaching an installed Pacemaker that does not manage

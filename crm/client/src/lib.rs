@@ -334,9 +334,17 @@ impl ChangeResult {
     }
 }
 
+/// Connects to the daemon with this control socket, through its socket for root if possible.
+///
+/// # Errors
+/// Returns the error of the control socket.
+pub fn connect_socket(path: &Path) -> io::Result<UnixStream> {
+    connect_checked(&api::control::root_socket(path)).or_else(|_| connect_checked(path))
+}
+
 /// Connects with a timeout, because a suspended daemon accepts no connections. Refuses a daemon of another user except
 /// root: its replies could make this user run commands.
-fn connect_socket(path: &Path) -> io::Result<UnixStream> {
+fn connect_checked(path: &Path) -> io::Result<UnixStream> {
     let fd = socket(AddressFamily::Unix, SockType::Stream, SockFlag::SOCK_CLOEXEC, None)?;
     let seconds = i64::try_from(REPLY_TIMEOUT.as_secs()).expect("a few seconds");
     setsockopt(&fd, sockopt::SendTimeout, &TimeVal::seconds(seconds))?;

@@ -42,6 +42,18 @@ pub fn absurd_ring_number() -> Result<(), String> {
     })
 }
 
+/// Root does not wait in the queue of the control socket, which every user can fill. A socket that accepts no
+/// connection stands for that queue.
+pub fn full_queue() -> Result<(), String> {
+    with(&(service("web", "") + "[access]\nviewers = [\"nobody\"]\n"), |sandbox| {
+        let socket = sandbox.node_file("alpha", "control.sock");
+        let replaced = fs::remove_file(&socket).and_then(|()| std::os::unix::net::UnixListener::bind(&socket));
+        let _queue = replaced.map_err(|error| error.to_string())?;
+        let command = "stat -c %A ${PACELINE_SOCKET%/*}/root.control && paceline status";
+        sandbox.shell("alpha", command)?.expect_output(0, &["srw-------", "web"])
+    })
+}
+
 /// Starts a Python script as `nobody`, and waits for its first line of output.
 fn start_script(script: &str, arguments: &[&Path]) -> Result<KilledOnDrop, String> {
     let mut command = Command::new(PYTHON);

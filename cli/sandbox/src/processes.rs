@@ -39,7 +39,8 @@ pub(crate) fn descendants(root: Pid) -> BTreeSet<Pid> {
 
 /// Returns the parent of a process, or `None` if the process has ended.
 fn parent(pid: Pid) -> Option<Pid> {
-    let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
+    let stat = std::fs::read(format!("/proc/{pid}/stat")).ok()?;
+    let stat = String::from_utf8_lossy(&stat);
     // The name of the program is in parentheses and may contain anything. State and parent follow the last parenthesis.
     let (_, rest) = stat.rsplit_once(')')?;
     rest.split_whitespace().nth(1)?.parse().ok().map(Pid::from_raw)
@@ -112,9 +113,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn finds_grandchildren_and_not_itself() {
+    fn finds_grandchildren_with_any_name_and_not_itself() {
         let mut shell = std::process::Command::new("sh")
-            .args(["-c", "sleep 60 & echo $!; wait"])
+            .args(["-c", r"printf '\303' >/proc/$$/comm; sleep 60 & echo $!; wait"])
             .stdout(std::process::Stdio::piped())
             .spawn()
             .unwrap();
@@ -122,9 +123,10 @@ mod tests {
         std::io::BufRead::read_line(&mut std::io::BufReader::new(shell.stdout.take().unwrap()), &mut line).unwrap();
         let sleep = Pid::from_raw(line.trim().parse().unwrap());
         let shell_pid = Pid::from_raw(i32::try_from(shell.id()).unwrap());
-        assert_eq!(descendants(shell_pid), BTreeSet::from([sleep]));
-        assert!(descendants(Pid::this()).is_superset(&BTreeSet::from([shell_pid, sleep])));
+        let (of_shell, own) = (descendants(shell_pid), descendants(Pid::this()));
         kill(sleep, Signal::SIGKILL).unwrap();
         shell.wait().unwrap();
+        assert_eq!(of_shell, BTreeSet::from([sleep]));
+        assert!(own.is_superset(&BTreeSet::from([shell_pid, sleep])));
     }
 }

@@ -31,10 +31,10 @@ pub(super) fn without_instance(id: &str) -> &str {
     id.split_once(':').map_or(id, |(name, _)| name)
 }
 
-/// Returns the names of the processes on this host.
+/// Returns the names of the installed programs that run on this host.
 pub(super) fn list_processes() -> Vec<String> {
     let entries = std::fs::read_dir("/proc").into_iter().flatten().flatten();
-    entries.filter_map(|it| Some(std::fs::read_to_string(it.path().join("comm")).ok()?.trim().to_owned())).collect()
+    entries.filter_map(|it| super::processes::installed_program(it.file_name().to_str()?.parse().ok()?)).collect()
 }
 
 /// Checks the state of Pacemaker, the processes of this host, and the new cluster file if it is known.
@@ -159,5 +159,16 @@ mod tests {
         assert_eq!(refusal(dlm, 7, "", "sh"), "");
         assert!(refusal(dlm, 7, "", "dlm_controld").contains("dlm_controld runs"));
         assert!(refusal(dlm, 7, "expires='9'", "sh").contains("booth manages the ticket t"));
+    }
+
+    #[test]
+    fn a_process_cannot_pass_for_a_client_of_corosync_by_its_name() {
+        let home = tempfile::tempdir().unwrap();
+        std::os::unix::fs::symlink("/bin/sleep", home.path().join("boothd")).unwrap();
+        let mut impostor = std::process::Command::new(home.path().join("boothd")).arg("60").spawn().unwrap();
+        let found = list_processes();
+        impostor.kill().unwrap();
+        impostor.wait().unwrap();
+        assert!(found.contains(&"sleep".to_owned()) && !found.contains(&"boothd".to_owned()), "{found:?}");
     }
 }

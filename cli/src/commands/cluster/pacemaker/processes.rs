@@ -13,6 +13,7 @@ use scheduler::situation::Situation;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::mem::MaybeUninit;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 /// Maximum number of entries of a directory that are searched for PID files.
@@ -26,6 +27,13 @@ pub(super) struct Server {
     pub(super) process: ProcessIdentity,
     /// Name of its resource in Pacemaker, such as `db` or `db:1`; `None` if it is unknown.
     pub(super) resource: Option<String>,
+}
+
+/// Returns the file name of the program of a process, if root owns this file. Any process can choose its own name.
+pub(super) fn installed_program(pid: i32) -> Option<String> {
+    let link = format!("/proc/{pid}/exe");
+    let path = fs::read_link(&link).ok().filter(|_| fs::metadata(&link).is_ok_and(|it| it.uid() == 0))?;
+    Some(path.file_name()?.to_str()?.trim_end_matches(" (deleted)").to_owned())
 }
 
 /// Returns the scopes of the sessions of `su` and `runuser`, in which agents of Pacemaker start servers.
@@ -56,7 +64,7 @@ pub(super) fn find_servers(old: &Situation, node: &str) -> Vec<Server> {
     let units = [list_sessions(), vec!["pacemaker.service".to_owned()]].concat();
     let is_server = |it: &ProcessIdentity| {
         it.read("cgroup").split(['/', '\n']).any(|name| units.iter().any(|unit| unit == name))
-            && !it.read("comm").starts_with("pacemaker")
+            && !installed_program(it.pid).is_some_and(|name| name.starts_with("pacemaker"))
     };
     let server = |process: ProcessIdentity| {
         let environment = process.read("environ");

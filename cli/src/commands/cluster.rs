@@ -16,7 +16,7 @@ pub(super) use unit::{active_pacemaker, enabled_replacements};
 
 use super::Context;
 use super::doctor::DEFAULT_PORT;
-use super::new_file::expect_writable;
+use super::new_file::{create_private_dir, expect_writable, write_private_file};
 use super::run_options::{RunOptions, always_waits, never_asks, wait_for_node};
 use crate::cluster_file::ClusterFile;
 use api::FoundingMark;
@@ -26,8 +26,6 @@ use config::Severity;
 use machine::{HostOptions, START_TIMEOUT};
 use membership_io::Authority;
 use std::fs;
-use std::io::Write;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 #[derive(clap::Subcommand, Debug)]
@@ -187,6 +185,7 @@ fn make_bundle(file: &Path, out: PathBuf, how: RunOptions, context: &Context<'_>
     let keys = |error| Failure::refused("cannot create the keys").because(error);
     let authority =
         Authority::create(&config.cluster.name).map_err(keys)?.with_validity(config.cluster.certificate_validity);
+    create_private_dir(&out)?;
     let home = out.join("ca");
     create_private_dir(&home)?;
     authority.save(&home).map_err(keys)?;
@@ -242,23 +241,4 @@ fn expect_empty_dir(out: &Path) -> Result<(), Failure> {
             .hint("name a new directory with --out")),
         None => Ok(()),
     }
-}
-
-fn create_private_dir(dir: &Path) -> Result<(), Failure> {
-    fs::DirBuilder::new()
-        .recursive(true)
-        .mode(0o700)
-        .create(dir)
-        .map_err(|error| Failure::cannot("create the directory", dir, error))
-}
-
-/// Writes a file that only its owner can read: a cluster file contains the passwords of fence devices.
-fn write_private_file(path: &Path, text: &str) -> Result<(), Failure> {
-    let written = (|| {
-        let mut file = fs::OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path)?;
-        // `mode` above applies only to a new file.
-        file.set_permissions(fs::Permissions::from_mode(0o600))?;
-        file.write_all(text.as_bytes())
-    })();
-    written.map_err(|error| Failure::cannot("write", path, error))
 }

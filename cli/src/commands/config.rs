@@ -6,7 +6,7 @@ mod history;
 pub(super) use history::expect_unchanged;
 
 use super::Context;
-use super::new_file::{confirm_path, write_atomically};
+use super::new_file::{confirm_path, create_file, write_private_file};
 use super::run_options::{RunOptions, always_waits};
 use super::source::{cib_failure, read_text};
 use crate::draft;
@@ -14,8 +14,6 @@ use crate::installed::remove_unknown_parameters;
 use api::Revision;
 use api::control::{ControlRequest, ControlResponse};
 use client::{Client, Failure, REPLY_TIMEOUT};
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 #[derive(clap::Subcommand, Debug)]
@@ -108,20 +106,13 @@ fn write_draft(path: &Path, how: RunOptions, context: &Context<'_>) -> Result<()
     if how.dry_run {
         return context.end_dry_run(&format!("write configuration {revision} to {}", path.display()));
     }
-    write_atomically(path, |new| create_file(new, &text))?;
+    write_private_file(path, &text)?;
     context.output.line(&format!(
         "wrote {0} from configuration {revision}; edit it, by hand or with --file {0}; then: paceline apply {0} --dry-run, \
          paceline apply {0}",
         path.display()
     ));
     Ok(())
-}
-
-/// Creates a cluster file, which can contain passwords of fence devices. Fails if the file exists.
-fn create_file(path: &Path, text: &str) -> std::io::Result<()> {
-    let mut options = std::fs::OpenOptions::new();
-    let file = options.write(true).create_new(true).mode(0o600).open(path);
-    file.and_then(|mut file| file.write_all(text.as_bytes()))
 }
 
 fn import_cib(cib: &Path, name: &str, out: Option<&Path>, context: &Context<'_>) -> Result<(), Failure> {

@@ -294,10 +294,9 @@ fn check_disk(state: &Path) -> Check {
     let existing = state.ancestors().find(|directory| directory.is_dir()).unwrap_or(Path::new("/"));
     let path = existing.join(format!(".paceline-doctor-{}", std::process::id()));
     let write = || {
-        let mut slowest = Duration::ZERO;
+        let (mut file, mut slowest) = (File::create_new(&path)?, Duration::ZERO);
         for _ in 0..WRITES {
             let began = Instant::now();
-            let mut file = File::create(&path)?;
             file.write_all(&[b'x'; 4096])?;
             file.sync_all()?;
             slowest = slowest.max(began.elapsed());
@@ -359,5 +358,15 @@ mod tests {
             assert!(device.is_none_or(|device| problem.is_some_and(|text| text.contains(device))));
         }
         fs::remove_dir_all(&devices).expect("it exists");
+    }
+
+    #[test]
+    fn the_check_of_the_disk_follows_no_link() {
+        let home = tempfile::tempdir().unwrap();
+        let victim = home.path().join("victim");
+        std::os::unix::fs::symlink(&victim, home.path().join(format!(".paceline-doctor-{}", std::process::id())))
+            .unwrap();
+        check_disk(home.path());
+        assert!(!victim.exists());
     }
 }

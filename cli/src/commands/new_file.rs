@@ -4,8 +4,10 @@ use super::question::Subject;
 use super::run_options::RunOptions;
 use client::{Client, Failure};
 use nix::unistd::{AccessFlags, access};
+use std::fs;
+use std::io::{self, Write};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::Path;
-use std::{fs, io};
 
 /// Fails unless this user can create files in a directory, which may still have to be created.
 pub(super) fn expect_writable(directory: &Path) -> Result<(), Failure> {
@@ -37,4 +39,48 @@ pub(super) fn write_atomically(path: &Path, create: impl FnOnce(&Path) -> io::Re
         let _ = fs::remove_file(&new);
         Failure::cannot("write", path, error)
     })
+}
+
+/// Creates a file that only its owner can read, because it can contain passwords. Fails if the file exists.
+pub(super) fn create_file(path: &Path, text: &str) -> io::Result<()> {
+    fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?.write_all(text.as_bytes())
+}
+
+/// Writes a file that only its owner can read. An old file is not reused: another user can have it open.
+pub(super) fn write_private_file(path: &Path, text: &str) -> Result<(), Failure> {
+    if path.symlink_metadata().is_ok_and(|old| !old.is_file()) {
+        return Err(Failure::cannot("replace", path, "it is not a regular file"));
+    }
+    write_atomically(path, |new| create_file(new, text))
+}
+
+/// Creates a directory that only its owner can use. Accepts an old one if other users cannot write to it.
+pub(super) fn create_private_dir(dir: &Path) -> Result<(), Failure> {
+    let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(dir);
+    created.map_err(|error| Failure::cannot("create the directory", dir, error))?;
+    if !client::sandbox::is_trusted(dir) {
+        return Err(Failure::cannot("use", dir, "other users can write to it").hint("name a new directory"));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
+
+    #[test]
+    fn files_and_directories_that_others_have_prepared_get_no_secrets() {
+        let home = tempfile::tempdir().unwrap();
+        let [old, link, shared] = ["old", "link", "shared"].map(|name| home.path().join(name));
+        fs::write(&old, "").unwrap();
+        let reader = fs::File::open(&old).unwrap();
+        symlink(&old, &link).unwrap();
+        assert!(write_private_file(&link, "secret").is_err());
+        write_private_file(&old, "secret").unwrap();
+        assert_eq!((io::read_to_string(reader).unwrap().as_str(), old.metadata().unwrap().mode() & 0o777), ("", 0o600));
+        create_private_dir(&shared).unwrap();
+        fs::set_permissions(&shared, PermissionsExt::from_mode(0o1777)).unwrap();
+        assert!(create_private_dir(&shared).unwrap_err().to_string().contains("other users"));
+    }
 }

@@ -1,6 +1,7 @@
 //! `paceline simulate`: shows what a cluster would do.
 
 use super::Context;
+use super::new_file::write_private_file;
 use super::source::SituationSource;
 use client::Failure;
 use scheduler::audit::audit;
@@ -8,9 +9,6 @@ use scheduler::report::{dot, json, text};
 use scheduler::simulate::simulate;
 use scheduler::situation::Situation;
 use screens::render::text::wrap_hanging;
-use std::fs::OpenOptions;
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 #[derive(clap::Args, Debug)]
@@ -64,9 +62,6 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 }
 
 fn save_situation(path: &Path, situation: &Situation) -> Result<(), Failure> {
-    let problem = || Failure::refused(format!("cannot write {}", path.display()));
-    let text = serde_json::to_string(situation).map_err(|error| problem().because(error))?;
     // The situation contains passwords.
-    let file = OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(path);
-    file.and_then(|mut file| file.write_all(text.as_bytes())).map_err(|error| problem().because(error))
+    write_private_file(path, &serde_json::to_string(situation).map_err(|error| Failure::cannot("write", path, error))?)
 }

@@ -141,14 +141,7 @@ impl Layout {
 
     /// Returns `true` if there is a sandbox of this user or root, running or not.
     pub fn exists(&self) -> bool {
-        self.description_file().is_file() && self.is_trusted()
-    }
-
-    /// Returns `true` if only this user and root can have written the files of the sandbox, which name programs to run.
-    fn is_trusted(&self) -> bool {
-        let trusted = [0, nix::unistd::geteuid().as_raw()];
-        fs::symlink_metadata(&self.dir)
-            .is_ok_and(|found| found.is_dir() && trusted.contains(&found.uid()) && found.mode() & 0o022 == 0)
+        self.description_file().is_file() && is_trusted(&self.dir)
     }
 
     /// Reads the description of the sandbox.
@@ -159,7 +152,8 @@ impl Layout {
                 .hint("to start one: paceline sandbox up; to use another directory: --dir"),
             _ => Failure::cannot("read", &file, error),
         })?;
-        if !self.is_trusted() {
+        // The description names programs to run.
+        if !is_trusted(&self.dir) {
             return Err(Failure::refused(format!(
                 "{} belongs to another user, or others can write to it",
                 self.dir.display()
@@ -231,6 +225,13 @@ impl SandboxDescription {
                 .hint(format!("its nodes are {}", names.join(", ")))
         })
     }
+}
+
+/// Returns `true` if only this user and root can change a directory, and the link to it.
+pub fn is_trusted(dir: &Path) -> bool {
+    let is_own = |found: &fs::Metadata| [0, nix::unistd::geteuid().as_raw()].contains(&found.uid());
+    dir.symlink_metadata().is_ok_and(|it| is_own(&it))
+        && dir.metadata().is_ok_and(|it| is_own(&it) && it.mode() & 0o022 == 0)
 }
 
 /// Returns the path in an environment variable; `None` if it is unset or empty.

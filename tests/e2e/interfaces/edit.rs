@@ -109,7 +109,9 @@ pub fn in_editor() -> Result<(), String> {
                     ("paceline config show | grep 700ms", 1, &[]),
                     (&format!("export TMPDIR=. VISUAL= EDITOR='sh editor'; {command}"), code, &[text]),
                     match is_kept {
-                        true => ("grep 700ms paceline-* && stat -c %a paceline-* && rm paceline-*", 0, &["600"]),
+                        true => {
+                            ("grep 700ms paceline-*/* && stat -c %A paceline-* && rm -r paceline-*", 0, &["drwx------"])
+                        }
                         false => ("ls paceline-*", 2, &[]),
                     },
                 ],

@@ -4,6 +4,7 @@ use super::{create_file, request_draft};
 use crate::cluster_file::ClusterFile;
 use crate::commands::Context;
 use crate::commands::apply::{ApplyOptions, apply_file};
+use crate::commands::new_file::create_private_dir;
 use crate::commands::question::wants_to;
 use crate::draft;
 use client::Failure;
@@ -17,7 +18,10 @@ pub(super) fn run(mut how: ApplyOptions, context: &Context<'_>) -> Result<(), Fa
     how.shows_plan = true;
     let (text, revision) = request_draft(&mut context.connect()?)?;
     let directory = PathBuf::from(variable("TMPDIR").unwrap_or_else(|| DIRECTORY.to_owned()));
-    let path = directory.join(format!("paceline-{:08x}.toml", fastrand::u32(..)));
+    // Editors replace the file when they save it. In a shared directory, another user could take its name then.
+    let directory = directory.join(format!("paceline-{:016x}", fastrand::u64(..)));
+    create_private_dir(&directory)?;
+    let path = directory.join("cluster.toml");
     create_file(&path, &text).map_err(|error| Failure::cannot("write the draft", &path, error))?;
     // After a signal, this is the only trace of the file.
     context.output.note(&format!("editing configuration {revision} in {}", path.display()));
@@ -33,7 +37,7 @@ pub(super) fn run(mut how: ApplyOptions, context: &Context<'_>) -> Result<(), Fa
     });
     if is_edited && (result.is_err() || how.run.dry_run) {
         context.output.note(&format!("your edit is kept; to use it: paceline apply {}", path.display()));
-    } else if let Err(error) = std::fs::remove_file(&path) {
+    } else if let Err(error) = std::fs::remove_dir_all(&directory) {
         context.output.note(&format!("cannot delete {}: {error}", path.display()));
     }
     result

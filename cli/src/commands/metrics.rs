@@ -174,3 +174,19 @@ fn parse_sample(line: &str) -> Option<Value> {
     let labels: Value = labels.split("\",").filter_map(|label| label.split_once("=\"")).collect();
     Some(json!({ "name": name, "labels": labels, "value": value.parse::<f64>().ok() }))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn strangers_reach_no_request_but_health() {
+        let place = client::DaemonOptions { socket: Some("/no/such/socket".into()), ..Default::default() };
+        let context = Context { place, output: &client::Output::new() };
+        let status = |path: &str| other_page(&path.parse().unwrap(), &context).0;
+        assert_eq!(status("/health"), StatusCode::SERVICE_UNAVAILABLE);
+        for path in ["/status", "/config", "/apply?text=", "/health/../config"] {
+            assert_eq!(status(path), StatusCode::NOT_FOUND, "{path}");
+        }
+    }
+}

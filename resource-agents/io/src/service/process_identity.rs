@@ -41,7 +41,7 @@ impl ProcessIdentity {
     }
 
     /// Returns all living processes of this host.
-    pub(crate) fn all() -> impl Iterator<Item = ProcessIdentity> {
+    pub fn all() -> impl Iterator<Item = ProcessIdentity> {
         let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
         entries.filter_map(|entry| ProcessIdentity::find(entry.file_name().to_str()?.parse().ok()?))
     }
@@ -69,7 +69,8 @@ impl ProcessIdentity {
     }
 
     /// Returns `true` if the file of the program has this name. Unlike the name of a process, the kernel sets it.
-    pub(super) fn executes(self, name: &str) -> bool {
+    #[must_use]
+    pub fn executes(self, name: &str) -> bool {
         let path = fs::read_link(format!("/proc/{}/exe", self.pid)).unwrap_or_default();
         path.file_name().is_some_and(|it| it.to_string_lossy().trim_end_matches(" (deleted)") == name)
     }

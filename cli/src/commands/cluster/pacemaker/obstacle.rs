@@ -3,6 +3,7 @@
 use crate::installed::remove_unknown_parameters;
 use client::Failure;
 use config::{AgentRef, Config, Role, SecretSource, Service};
+use resource_agents_io::ProcessIdentity;
 use scheduler::facts;
 use scheduler::facts::operation::parameters_of;
 use scheduler::index::ResourceIx;
@@ -31,10 +32,10 @@ pub(super) fn without_instance(id: &str) -> &str {
     id.split_once(':').map_or(id, |(name, _)| name)
 }
 
-/// Returns the names of the installed programs that run on this host.
+/// Returns the [`CLIENTS`] that run on this host.
 pub(super) fn list_processes() -> Vec<String> {
-    let entries = std::fs::read_dir("/proc").into_iter().flatten().flatten();
-    entries.filter_map(|it| super::processes::installed_program(it.file_name().to_str()?.parse().ok()?)).collect()
+    let runs = |name: &&str| ProcessIdentity::all().any(|it| super::processes::runs_installed(it, name));
+    CLIENTS.into_iter().filter(runs).map(str::to_owned).collect()
 }
 
 /// Checks the state of Pacemaker, the processes of this host, and the new cluster file if it is known.
@@ -167,8 +168,10 @@ mod tests {
         std::os::unix::fs::symlink("/bin/sleep", home.path().join("boothd")).unwrap();
         let mut impostor = std::process::Command::new(home.path().join("boothd")).arg("60").spawn().unwrap();
         let found = list_processes();
+        let process = ProcessIdentity::find(impostor.id().cast_signed()).unwrap();
+        let is_sleep = super::super::processes::runs_installed(process, "sleep");
         impostor.kill().unwrap();
         impostor.wait().unwrap();
-        assert!(found.contains(&"sleep".to_owned()) && !found.contains(&"boothd".to_owned()), "{found:?}");
+        assert!(is_sleep && found.is_empty(), "{found:?}");
     }
 }

@@ -29,11 +29,9 @@ pub(super) struct Server {
     pub(super) resource: Option<String>,
 }
 
-/// Returns the file name of the program of a process, if root owns this file. Any process can choose its own name.
-pub(super) fn installed_program(pid: i32) -> Option<String> {
-    let link = format!("/proc/{pid}/exe");
-    let path = fs::read_link(&link).ok().filter(|_| fs::metadata(&link).is_ok_and(|it| it.uid() == 0))?;
-    Some(path.file_name()?.to_str()?.trim_end_matches(" (deleted)").to_owned())
+/// Returns `true` if a process runs a program of root with this name. Any process can choose its own name.
+pub(super) fn runs_installed(process: ProcessIdentity, name: &str) -> bool {
+    process.executes(name) && fs::metadata(format!("/proc/{}/exe", process.pid)).is_ok_and(|it| it.uid() == 0)
 }
 
 /// Returns the scopes of the sessions of `su` and `runuser`, in which agents of Pacemaker start servers.
@@ -64,7 +62,7 @@ pub(super) fn find_servers(old: &Situation, node: &str) -> Vec<Server> {
     let units = [list_sessions(), vec!["pacemaker.service".to_owned()]].concat();
     let is_server = |it: &ProcessIdentity| {
         it.read("cgroup").split(['/', '\n']).any(|name| units.iter().any(|unit| unit == name))
-            && !installed_program(it.pid).is_some_and(|name| name.starts_with("pacemaker"))
+            && !runs_installed(*it, "pacemakerd")
     };
     let server = |process: ProcessIdentity| {
         let environment = process.read("environ");

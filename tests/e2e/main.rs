@@ -31,7 +31,7 @@ use nodes::{
     addresses, arbiter, blackout, change, daemon_restart, disk, failover, joining, pause, reboot, recovery, releases,
     remote, remote_hosts, ring, terms,
 };
-use postgresql::{faults, guide};
+use postgresql::{faults, guide, hostile};
 use random::{chaos, drawn};
 use services::{
     agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ocf_contract, ownership,
@@ -135,6 +135,8 @@ fn untimed_tests() -> Vec<Test> {
         ("agents: options of the installed agents", Needs::Files(agent_calls::FILES), agent_calls::supported),
         ("agents: PostgreSQL replication with PAF", Needs::Long(replication::FILES), replication::promotes),
         ("postgresql: switchover and failover", Needs::Root(postgresql::FILES), faults::failover),
+        ("postgresql: hostile files", Needs::Root(hostile::FILES), hostile::files),
+        ("postgresql: hostile processes", Needs::Root(hostile::FILES), hostile::processes),
         ("postgresql: the guide", Needs::Long(postgresql::FILES), guide::new_database),
         ("postgresql: an existing database", Needs::Long(postgresql::FILES), guide::existing_database),
         ("postgresql: faults of hosts", Needs::Long(postgresql::FILES), || faults::of_hosts("")),

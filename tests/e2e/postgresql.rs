@@ -4,6 +4,7 @@ pub mod bench;
 mod database;
 pub mod faults;
 pub mod guide;
+pub mod hostile;
 pub mod random;
 mod writer;
 

@@ -2,17 +2,20 @@
 
 use super::Result;
 use super::limits::LIMITS;
-use super::query::ROLE;
 use super::server::STANDBY_SIGNAL;
-use super::settings::{Settings, as_daemon, cannot};
+use super::settings::{Settings, cannot};
+use nix::libc::{O_NOCTTY, O_NONBLOCK};
 use postgresql::{Lsn, Position};
-use std::fs::{self, DirBuilder, File};
-use std::io::{ErrorKind, Write};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, chown};
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Read, Write};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 /// File of the agent that exists while a rewind has left the data unusable.
 pub(super) const REWINDING: &str = "rewinding";
+
+/// Maximum size of a text file, in bytes.
+const MAX_TEXT: u64 = 16 << 20;
 
 /// Content of a data directory whose server does not run.
 pub(super) enum Content {
@@ -76,36 +79,39 @@ pub(super) fn read_control(settings: &Settings) -> Result<Control> {
         .ok_or_else(|| "the control file is damaged, or belongs to another version".to_owned())
 }
 
-/// Creates the directory of the agent, and the file with the password for other instances.
-pub(super) fn prepare_work(settings: &Settings) -> Result {
-    DirBuilder::new().recursive(true).mode(0o700).create(&settings.work).map_err(cannot("create", &settings.work))?;
-    let password = settings.password.replace('\\', "\\\\").replace(':', "\\:");
-    let file = settings.password_file();
-    as_daemon(|| {
-        DirBuilder::new()
-            .recursive(true)
-            .mode(0o711)
-            .create(file.with_file_name(""))
-            .map_err(cannot("create", &file))?;
-        replace_file(&file, &format!("*:*:*:{ROLE}:{password}\n"))?;
-        chown(&file, Some(settings.owner.uid.as_raw()), None).map_err(cannot("write", &file))
-    })
+/// Opens a regular file or a directory. Never waits for the writer of a FIFO.
+pub(super) fn open(path: &Path) -> io::Result<File> {
+    let file = File::options().read(true).custom_flags(O_NONBLOCK | O_NOCTTY).open(path)?;
+    let kind = file.metadata()?;
+    if kind.is_file() || kind.is_dir() { Ok(file) } else { Err(io::Error::other("not a regular file")) }
+}
+
+/// Reads a regular file of limited size.
+pub(super) fn read(path: &Path) -> io::Result<String> {
+    let text = io::read_to_string(open(path)?.take(MAX_TEXT))?;
+    if text.len() < MAX_TEXT as usize { Ok(text) } else { Err(ErrorKind::FileTooLarge.into()) }
+}
+
+/// Creates a new file, in place of any file or link with this name.
+pub(super) fn create(path: &Path) -> io::Result<File> {
+    let _ = fs::remove_file(path);
+    File::options().write(true).create_new(true).mode(0o600).open(path)
 }
 
 /// Replaces a file in one step. Returns `false` if it already had this text.
 pub(super) fn replace_file(path: &Path, text: &str) -> Result<bool> {
-    if fs::read_to_string(path).is_ok_and(|old| old == text) {
+    if read(path).is_ok_and(|old| old == text) {
         return Ok(false);
     }
     let new = path.with_added_extension("new");
-    let file = File::options().write(true).create(true).truncate(true).mode(0o600).open(&new);
-    let written = file.and_then(|mut file| file.write_all(text.as_bytes())).and_then(|()| fs::rename(&new, path));
+    let written =
+        create(&new).and_then(|mut file| file.write_all(text.as_bytes())).and_then(|()| fs::rename(&new, path));
     written.map(|()| true).map_err(cannot("write", path))
 }
 
 /// Makes a file or directory, and its name, survive a power failure.
 pub(super) fn sync(path: &Path) -> Result {
-    path.ancestors().take(2).try_for_each(|it| File::open(it)?.sync_all()).map_err(cannot("write", path))
+    path.ancestors().take(2).try_for_each(|it| open(it)?.sync_all()).map_err(cannot("write", path))
 }
 
 /// Returns the names in a directory, sorted.
@@ -122,7 +128,7 @@ fn history_path(settings: &Settings, timeline: u32) -> PathBuf {
 
 /// Returns the text of a timeline's history; empty if there is none.
 pub(super) fn history_file(settings: &Settings, timeline: u32) -> String {
-    fs::read_to_string(history_path(settings, timeline)).unwrap_or_default()
+    read(&history_path(settings, timeline)).unwrap_or_default()
 }
 
 /// Returns the timelines that have a history file, lowest first.
@@ -145,4 +151,24 @@ pub(super) fn prepare_standby(settings: &Settings) -> Result {
     }
     let signal = settings.data.join(STANDBY_SIGNAL);
     replace_file(&signal, "").and_then(|_| sync(&signal))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn links_fifos_and_huge_files_mislead_no_access() {
+        let directory = std::env::temp_dir().join(format!("paceline-pg-files-{}", std::process::id()));
+        fs::create_dir(&directory).unwrap();
+        let [file, draft, victim, huge] = ["file", "file.new", "victim", "huge"].map(|name| directory.join(name));
+        std::os::unix::fs::symlink(&victim, draft).unwrap();
+        nix::unistd::mkfifo(&file, nix::sys::stat::Mode::S_IRWXU).unwrap();
+        File::create(&huge).unwrap().set_len(1 << 30).unwrap();
+        assert!([&file, &huge, Path::new("/dev/zero")].iter().all(|it| read(it).is_err()) && sync(&file).is_err());
+        assert_eq!(replace_file(&file, "text"), Ok(true));
+        assert!(!victim.exists());
+        assert_eq!(read(&file).unwrap(), "text");
+        fs::remove_dir_all(directory).unwrap();
+    }
 }

@@ -2,15 +2,22 @@
 //!
 //! `start` leaves a [`supervisor`] running, which owns the server. The other actions are requests to it. So no action
 //! waits for a rewind or a copy, and the instances need no notifications.
+//!
+//! The owner of the data is not trusted. Only a process that has become this user opens its files or runs its programs
+//! (`Settings::become_owner`). The owner can signal such a process, so `stop` remains `root`, and uses only what the
+//! kernel reports ([`processes`]). The supervisor reaches the daemon through a [`relay`].
 
+mod access;
 mod directory;
 mod limits;
 mod offer;
 mod peers;
 mod primary;
+mod processes;
 mod promotion;
 mod psql;
 mod query;
+mod relay;
 mod repair;
 mod requests;
 mod server;
@@ -32,6 +39,9 @@ pub const AGENT: &str = "postgresql";
 /// Action that runs the supervisor.
 const SUPERVISE: &str = "supervise";
 
+/// Action that runs the relay.
+const RELAY: &str = "relay";
+
 /// Result with an error message for operators.
 type Result<T = ()> = std::result::Result<T, String>;
 
@@ -51,17 +61,17 @@ pub fn run(action: &str) -> u8 {
 }
 
 fn run_action(action: &str, settings: Settings) -> Reply {
-    settings.access_files_as_owner();
     let timeout = settings.timeout;
     let reply = match action {
-        "validate-all" => settings.check().map(|()| (Outcome::Ok, None)),
+        "validate-all" => settings.become_owner().and_then(|it| it.check()).map(|()| (Outcome::Ok, None)),
         SUPERVISE => supervisor::run(settings).map(|()| (Outcome::Ok, None)),
-        "start" => settings
-            .check()
-            .and_then(|()| requests::spawn_supervisor(&settings))
-            .and_then(|()| requests::send(&settings, Request::Start, timeout)),
-        "monitor" => Ok(requests::send(&settings, Request::Monitor, timeout / 2)
-            .unwrap_or_else(|why| state_without_reply(&settings, why))),
+        RELAY => relay::run(&settings).map(|()| (Outcome::Ok, None)),
+        "start" => {
+            requests::spawn_supervisor(&settings).and_then(|()| requests::send(&settings, Request::Start, timeout))
+        }
+        "monitor" => {
+            requests::send(&settings, Request::Monitor, timeout / 2).or_else(|why| state_without_reply(settings, why))
+        }
         "promote" => requests::send(&settings, Request::Promote, timeout),
         "demote" => requests::send(&settings, Request::Demote(timeout / 2), timeout * 2 / 3)
             .or_else(|_| stop(&settings, timeout / 6)),
@@ -76,12 +86,14 @@ fn run_action(action: &str, settings: Settings) -> Reply {
 }
 
 /// Returns the state of an instance whose supervisor does not reply. One that has crashed counts as stopped.
-fn state_without_reply(settings: &Settings, why: String) -> Reply {
-    match (server::processes(settings).is_empty(), kill_supervisor(settings)) {
+fn state_without_reply(settings: Settings, why: String) -> Result<Reply> {
+    Ok(match (processes::find(&settings).is_empty(), kill_supervisor(&settings)) {
         (true, false) => (Outcome::NotRunning, None),
-        (false, _) if !settings.data.join(server::STANDBY_SIGNAL).exists() => (Outcome::FailedPromoted, Some(why)),
+        (false, _) if !settings.become_owner()?.data.join(server::STANDBY_SIGNAL).exists() => {
+            (Outcome::FailedPromoted, Some(why))
+        }
         _ => (Outcome::Error, Some(why)),
-    }
+    })
 }
 
 /// Kills the supervisor with its rewind or copy. Returns `false` if there is none.
@@ -92,9 +104,9 @@ fn kill_supervisor(settings: &Settings) -> bool {
 /// Ends all processes of the instance, in whatever state they are.
 fn stop(settings: &Settings, clean_timeout: Duration) -> Result<Reply> {
     kill_supervisor(settings);
-    server::shut_down(settings, clean_timeout)?;
+    processes::shut_down(settings, clean_timeout)?;
     // A failed stop would get the node fenced. Promotions do not rely on old reports.
     let _ = peers::Peers::new(settings).withdraw();
-    let _ = settings::as_daemon(|| std::fs::remove_file(settings.password_file()));
+    let _ = std::fs::remove_file(&settings.password_file);
     Ok((Outcome::Ok, None))
 }

@@ -1,13 +1,13 @@
 //! Exchange with the other instances, through attributes of the cluster.
 
 use super::Result;
-use super::settings::{Settings, as_daemon};
+use super::settings::Settings;
 use api::control::{ControlRequest, EventQuery};
 use api::replication::{Lags, REPLICATION, REPLICATION_LAG, Replication};
 use api::summary::{NodeCondition, ResourceSummary, Summary};
 use api::{Attribute, AttributeTarget};
-use client::{Client, DaemonOptions, Failure, Output};
-use config::{Address, NodeId};
+use client::{Client, DaemonOptions, Failure, Output, TemporaryAttributes};
+use config::{Address, Config, NodeId};
 use postgresql::{Data, Nodes, Record};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -23,6 +23,8 @@ const SCORE: &str = "master-";
 /// Address of a server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Endpoint {
+    /// First address of the node in the cluster file. Instances do not report it.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub(super) host: String,
     pub(super) port: u16,
 }
@@ -46,13 +48,15 @@ pub(super) struct Report {
 }
 
 /// State of the database in the cluster.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Snapshot {
     pub(super) record: Option<Record>,
     /// Reports of the other instances.
     pub(super) reports: BTreeMap<NodeId, Report>,
-    /// All other nodes.
+    /// All other nodes that can run an instance.
     pub(super) nodes: Nodes,
+    /// Addresses of these nodes, and of this one.
+    pub(super) hosts: Vec<String>,
     /// `true` if an operator has forced the promotion of this instance.
     pub(super) is_forced: bool,
 }
@@ -72,10 +76,31 @@ pub(super) struct Peers {
     client: Option<Client>,
     /// Temporary attributes of this node at the last read.
     own: BTreeMap<String, String>,
+    /// Text of the cluster file at the last read, and its members.
+    file: (String, Members),
+}
+
+/// Addresses of each node that can run an instance.
+type Members = BTreeMap<NodeId, Vec<String>>;
+
+fn members_in(config: &Config) -> Members {
+    let hosts = |all: &[String]| all.iter().filter_map(|it| Some(Address::parse(it).ok()?.host)).collect();
+    let members = config.ring_nodes().filter(|it| !it.is_vote_only());
+    members.map(|it| (it.name.clone(), hosts(&it.addresses))).collect()
+}
+
+/// Returns the reports of members in this attribute. A remote node can set any value.
+fn reports_in(attributes: &TemporaryAttributes, name: &str, members: &Members) -> BTreeMap<NodeId, Report> {
+    let reports = members.iter().filter_map(|(node, hosts)| {
+        let mut report: Report = serde_json::from_str(attributes.get(node)?.get(name)?).ok()?;
+        report.endpoint.host.clone_from(hosts.first()?);
+        Some((node.clone(), report))
+    });
+    reports.collect()
 }
 
 fn connect() -> std::result::Result<Client, Failure> {
-    as_daemon(|| DaemonOptions::default().connect(&Output::new()))
+    DaemonOptions::default().connect(&Output::new())
 }
 
 /// Calls `wake` after each event of the cluster.
@@ -94,7 +119,8 @@ pub(super) fn follow_events(wake: impl Fn()) -> ! {
 
 impl Peers {
     pub(super) fn new(settings: &Settings) -> Peers {
-        Peers { name: settings.name.clone(), node: settings.node.clone(), client: None, own: BTreeMap::new() }
+        let (name, node) = (settings.name.clone(), settings.node.clone());
+        Peers { name, node, client: None, own: BTreeMap::new(), file: Default::default() }
     }
 
     fn call<T>(&mut self, request: impl FnOnce(&mut Client) -> std::result::Result<T, Failure>) -> Result<T> {
@@ -112,17 +138,21 @@ impl Peers {
         let (mut nodes, permanent) = self.call(Client::request_attributes)?;
         self.own = nodes.remove(&self.node).unwrap_or_default();
         let name = self.attribute_name(REPLICATION);
-        let reports =
-            nodes.iter().filter_map(|(node, it)| Some((node.clone(), serde_json::from_str(it.get(&name)?).ok()?)));
+        let text = self.call(Client::request_config_text)?.0;
+        if text != self.file.0 {
+            let members = members_in(&config::parse_stored(&text).config.ok_or("cannot read the cluster file")?);
+            self.file = (text, members);
+        }
         Ok(Snapshot {
             record: permanent.cluster.get(&name).and_then(|text| serde_json::from_str(text).ok()),
-            reports: reports.collect(),
+            reports: reports_in(&nodes, &name, &self.file.1),
             is_forced: self.own.get(&self.attribute_name(FORCE)).is_some_and(|value| value == "true"),
-            nodes: nodes.into_keys().collect(),
+            nodes: self.file.1.keys().filter(|it| **it != self.node).cloned().collect(),
+            hosts: self.file.1.values().flatten().cloned().collect(),
         })
     }
 
-    fn set(&mut self, prefix: &str, value: Option<String>) -> Result {
+    pub(super) fn set(&mut self, prefix: &str, value: Option<String>) -> Result {
         let (subject, name) = (AttributeTarget::Transient { node: self.node.clone() }, self.attribute_name(prefix));
         if self.own.get(&name) != value.as_ref() {
             let attribute = Attribute { subject, name, value };
@@ -145,10 +175,6 @@ impl Peers {
         [SCORE, REPLICATION, REPLICATION_LAG, FORCE].into_iter().try_for_each(|prefix| self.set(prefix, None))
     }
 
-    pub(super) fn end_force(&mut self) -> Result {
-        self.set(FORCE, None)
-    }
-
     /// Returns when a quorum has stored the record.
     pub(super) fn store(&mut self, record: &Record) -> Result {
         let mut value = json!(record);
@@ -162,12 +188,10 @@ impl Peers {
         self.call(|it| it.request_change(&ControlRequest::SetAttribute { attribute })).map(drop)
     }
 
-    /// Returns the first address of this node.
-    pub(super) fn own_host(&mut self) -> Result<String> {
-        let config = self.call(Client::request_config)?;
-        let node = config.nodes.get(&self.node).filter(|it| !it.is_remote());
-        let address = node.and_then(|it| Address::parse(it.addresses.first()?).ok());
-        Ok(address.ok_or("a remote node cannot record a promotion; add it to `avoid` of the clone")?.host)
+    /// Checks that this node can run an instance.
+    pub(super) fn check_member(&mut self) -> Result {
+        let is_member = self.read().map(|_| self.file.1.contains_key(&self.node))?;
+        is_member.then_some(()).ok_or("a remote node cannot record a promotion; add it to `avoid` of the clone".into())
     }
 
     fn own_row<'s>(&self, summary: &'s Summary) -> Option<&'s ResourceSummary> {
@@ -175,32 +199,45 @@ impl Peers {
     }
 
     /// Returns `true` if the cluster certainly manages this instance now.
-    pub(super) fn is_managed(&mut self) -> bool {
-        let Ok(summary) = self.call(Client::request_status) else { return false };
+    pub(super) fn is_managed(&mut self) -> Result<bool> {
+        let summary = self.call(Client::request_status)?;
         let paused =
             Vec::from_iter(summary.nodes.iter().filter(|it| it.state == NodeCondition::Maintenance).map(|it| &it.name));
         // One node in maintenance mode makes the whole row unmanaged.
-        !paused.contains(&&self.node) && self.own_row(&summary).is_some_and(|it| it.managed || !paused.is_empty())
+        Ok(!paused.contains(&&self.node) && self.own_row(&summary).is_some_and(|it| it.managed || !paused.is_empty()))
     }
 
     /// Returns the nodes that get an instance, and those that may get one when they are online.
     pub(super) fn possible_nodes(&mut self) -> Result<Nodes> {
-        let (summary, config) = (self.call(Client::request_status)?, self.call(Client::request_config)?);
+        let summary = self.call(Client::request_status)?;
         let row = self.own_row(&summary).filter(|it| !it.planned.is_empty()).ok_or("the cluster has no plan yet")?;
         let possible = summary.nodes.iter().filter(|node| {
             node.state != NodeCondition::Online
                 || row.planned.iter().any(|it| it.node == node.name)
                 || summary.failures.iter().any(|it| it.node == node.name && it.resource == row.name)
         });
-        let may_run = |name: &NodeId| config.nodes.get(name).is_some_and(|it| !it.is_remote() && !it.is_vote_only());
-        Ok(possible.map(|it| it.name.clone()).filter(may_run).collect())
+        Ok(possible.map(|it| it.name.clone()).filter(|it| self.file.1.contains_key(it)).collect())
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Record, Report};
+    use super::{Record, Report, members_in, reports_in};
     use serde_json::{from_str, to_string};
+
+    #[test]
+    fn only_members_report_and_the_cluster_file_has_their_addresses() {
+        let file = r#"cluster.name = "x"
+            nodes.member.addresses = ["10.0.0.1:7000"]
+            nodes.voter = { addresses = ["10.0.0.2"], role = "vote-only" }
+            nodes.remote = { addresses = ["10.0.0.3"], role = "remote" }"#;
+        let claim = r#"{"state":"standby","host":"10.6.6.6","port":5999,"promotion":1}"#;
+        let attributes = ["member", "voter", "remote", "removed"]
+            .map(|node| (config::NodeId::new(node).unwrap(), [("report".to_owned(), claim.to_owned())].into()));
+        let reports = reports_in(&attributes.into(), "report", &members_in(&config::parse(file).config.unwrap()));
+        let hosts = Vec::from_iter(reports.iter().map(|(node, it)| (node.as_str(), it.endpoint.host.as_str())));
+        assert_eq!(hosts, [("member", "10.0.0.1")]);
+    }
 
     /// An agent ignores an attribute that it cannot read, so later releases must keep these forms.
     #[test]
@@ -209,7 +246,7 @@ mod tests {
         let record = format!(r#"{{"system":7,"primary":"alpha","timeline":2,"reached":{end},"standbys":["beta"]}}"#);
         assert_eq!(to_string(&from_str::<Record>(&record).unwrap()).unwrap(), record);
         for data in [r#""empty""#.to_owned(), format!(r#"{{"log":{{"system":7,"end":{end}}}}}"#)] {
-            let start = r#""state":"primary","lag_bytes":1,"problem":"x","host":"a","port":5432"#;
+            let start = r#""state":"primary","lag_bytes":1,"problem":"x","port":5432"#;
             let report = format!(r#"{{{start},"data":{data},"promotion":3,"seen":[3]}}"#);
             assert_eq!(to_string(&from_str::<Report>(&report).unwrap()).unwrap(), report);
         }

@@ -1,6 +1,7 @@
 //! Steps of the primary: it chooses and records its synchronous standbys, and measures their lag.
 
 use super::query::{self, State};
+use super::relay::Call;
 use super::supervisor::{GRACE, Instance};
 use super::{Result, offer, server};
 use api::replication::{Lags, ReplicationState};
@@ -97,7 +98,7 @@ impl Primary {
         let is_last = it.cluster.reports.is_empty() || self.replicated.elapsed() > GRACE;
         loop {
             if self.must_store {
-                it.peers.store(&self.synchronous.record)?;
+                it.relay.call::<()>(&Call::Store(self.synchronous.record.clone()))?;
                 self.must_store = false;
             }
             server::configure(&it.settings, None, &self.synchronous.configured)?;

@@ -4,10 +4,11 @@
 use super::peers::{FORCE, Report};
 use super::primary::Primary;
 use super::query::{self, State};
+use super::relay::Call;
 use super::requests::Caller;
 use super::standby::Standby;
 use super::supervisor::Instance;
-use super::{Result, directory, server};
+use super::{Result, directory, processes, server};
 use api::join_names;
 use api::replication::ReplicationState;
 use postgresql::{Comparison, Data, Nodes, Position, Record, Synchronous, compare};
@@ -30,7 +31,7 @@ impl Promotion {
     pub(super) fn begin(it: &mut Instance, caller: Caller) -> Promotion {
         it.report.promotion = Some(fastrand::u64(..));
         // The others read their positions while this instance does. The next step tries again.
-        let _ = it.peers.publish(&it.report, it.score, None);
+        let _ = it.relay.call::<()>(&Call::Publish(it.report.clone(), it.score, None));
         Promotion { caller, progress: (None, Instant::now()) }
     }
 
@@ -59,7 +60,7 @@ impl Promotion {
                 // The received WAL can end with a part of a record, which a restart discards.
                 let lsn = standby.state.as_ref().map_or(end.lsn, |state| state.lsn);
                 let record = new_record(it, system, Position { lsn, ..end });
-                match it.peers.store(&record) {
+                match it.relay.call(&Call::Store(record.clone())) {
                     Ok(()) => return promote(it, record, standby).map(Some),
                     Err(why) => format!("cannot record the promotion: {why}"),
                 }
@@ -88,7 +89,7 @@ fn end_of(report: &Report) -> Option<Position> {
 
 /// Compares the reports of all instances. If that has no result, a forced promotion uses the data of this one.
 pub(super) fn compare_reports(it: &mut Instance) -> Result<Comparison> {
-    let all = if it.cluster.record.is_none() { it.peers.possible_nodes()? } else { Nodes::new() };
+    let all = if it.cluster.record.is_none() { it.relay.call(&Call::PossibleNodes)? } else { Nodes::new() };
     let me = &it.settings.node;
     let reports = it.cluster.reports.iter().filter(|(_, other)| is_fresh(it, other)).chain([(me, &it.report)]);
     let known = BTreeMap::from_iter(reports.filter_map(|(node, report)| Some((node.clone(), report.data?))));
@@ -182,7 +183,7 @@ fn promote(it: &mut Instance, record: Record, standby: &Standby) -> Result<Prima
 
 /// Restarts the new primary with the limits of its configuration. Only a primary can lower them.
 fn restart_primary(it: &mut Instance) -> Result {
-    server::shut_down(&it.settings, it.settings.timeout)?;
+    processes::shut_down(&it.settings, it.settings.timeout)?;
     let server = server::start(&it.settings, &[], it.waker())?;
     while server::socket_directory(&it.settings).is_none() {
         if server.is_finished() {

@@ -1,13 +1,14 @@
 //! Long work on a data directory. A power failure at any point leaves a state from which the next start continues.
 
+use super::access::LAST_RULE;
 use super::directory::{self, REWINDING, names_in, replace_file, sync};
 use super::peers::Endpoint;
-use super::query::{self, ROLE};
 use super::settings::{Settings, cannot};
-use super::{Result, server};
+use super::{Result, processes, query, server};
 use api::replication::ReplicationState;
 use postgresql::{Lsn, Position};
 use std::fs;
+use std::io::{self, Read};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Duration;
@@ -54,7 +55,7 @@ impl Repair {
     }
 
     pub(super) fn run(&self, settings: &Settings) -> Result {
-        server::shut_down(settings, Duration::from_secs(600))?;
+        processes::shut_down(settings, Duration::from_secs(600))?;
         match self {
             Repair::Create => replace_data(settings, |new| create(settings, new)),
             Repair::Restart => Ok(()),
@@ -75,11 +76,8 @@ impl Repair {
 fn create(settings: &Settings, new: &Path) -> Result {
     settings.run_on(new, "initdb", &["--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"])?;
     let path = new.join("pg_hba.conf");
-    let rules = fs::read_to_string(&path).map_err(cannot("read", &path))?;
-    replace_file(
-        &path,
-        &format!("{rules}host replication,postgres {ROLE} all scram-sha-256\nhost all all samenet scram-sha-256\n"),
-    )?;
+    let rules = directory::read(&path).map_err(cannot("read", &path))?;
+    replace_file(&path, &format!("{rules}{LAST_RULE}\nhost all all samenet scram-sha-256\n"))?;
     sync(&path)
 }
 
@@ -120,7 +118,8 @@ fn keep_discarded(settings: &Settings, fork: Lsn) -> Result {
     let discarded = segments
         .filter(|(_, it)| it.lsn.0 + size > fork.0 && it.timeline >= history.timeline_at(fork) && is_written(*it));
     for (name, _) in discarded.take((MAX_DISCARDED_SIZE / size) as usize) {
-        fs::copy(wal.join(name), kept.join(name)).map_err(cannot("write", &kept))?;
+        let copy = |from: fs::File| io::copy(&mut from.take(size), &mut directory::create(&kept.join(name))?);
+        directory::open(&wal.join(name)).and_then(copy).map_err(cannot("write", &kept))?;
         sync(&kept.join(name))?;
     }
     server::log(settings, &format!("the WAL that the primary does not have is kept in {}", kept.display()));
@@ -141,7 +140,7 @@ fn replace_data(settings: &Settings, fill: impl FnOnce(&Path) -> Result) -> Resu
     [&new, &old].into_iter().try_for_each(|it| delete(it))?;
     fill(&new)?;
     if !names_in(data).is_empty() {
-        let is_own = fs::read_to_string(&created).is_ok_and(|known| Some(known) == identity(data));
+        let is_own = directory::read(&created).is_ok_and(|known| Some(known) == identity(data));
         let kept = data.with_added_extension(jiff::Timestamp::now().strftime("replaced-%Y%m%d-%H%M%S").to_string());
         let target = if is_own { &old } else { &kept };
         fs::rename(data, target).map_err(cannot("rename", data))?;

@@ -1,6 +1,6 @@
 //! Requests of the agent's actions to the supervisor, over a socket next to that of the daemon.
 
-use super::settings::{Settings, as_daemon, cannot};
+use super::settings::{Settings, cannot};
 use super::{AGENT, Result, SUPERVISE};
 use nix::sys::socket::{getsockopt, sockopt};
 use nix::unistd::Pid;
@@ -12,7 +12,6 @@ use std::io::{self, BufRead, BufReader, Read, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::os::unix::net::{UnixListener, UnixStream};
 use std::os::unix::process::CommandExt;
-use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
@@ -35,7 +34,7 @@ pub(super) struct Caller(UnixStream);
 impl Caller {
     pub(super) fn accept(listener: &UnixListener) -> io::Result<(Request, Caller)> {
         let (stream, _) = listener.accept()?;
-        Ok((read_line(&stream, Duration::from_secs(5))?, Caller(stream)))
+        Ok((read_line(&stream, Some(Duration::from_secs(5)))?, Caller(stream)))
     }
 
     pub(super) fn reply(self, reply: &Reply) {
@@ -48,35 +47,33 @@ impl Caller {
     }
 }
 
-fn write_line(mut stream: &UnixStream, value: &impl Serialize) -> io::Result<()> {
+pub(super) fn write_line(mut stream: &UnixStream, value: &impl Serialize) -> io::Result<()> {
     stream.write_all((serde_json::to_string(value)? + "\n").as_bytes())
 }
 
-fn read_line<T: DeserializeOwned>(stream: &UnixStream, timeout: Duration) -> io::Result<T> {
-    stream.set_read_timeout(Some(timeout))?;
+pub(super) fn read_line<T: DeserializeOwned>(stream: &UnixStream, timeout: Option<Duration>) -> io::Result<T> {
+    stream.set_read_timeout(timeout)?;
     Ok(serde_json::from_str(&BufReader::new(stream).lines().next().ok_or(io::ErrorKind::UnexpectedEof)??)?)
 }
 
-fn socket_path(settings: &Settings) -> PathBuf {
-    let daemon = PathBuf::from(std::env::var_os("PACELINE_SOCKET").unwrap_or_default());
-    daemon.with_file_name(AGENT).join(&settings.name)
-}
-
-fn connect(settings: &Settings) -> io::Result<UnixStream> {
-    as_daemon(|| UnixStream::connect(socket_path(settings)))
+/// Returns the command for another action of this agent.
+pub(super) fn own_command(action: &str) -> io::Result<Command> {
+    let mut command = Command::new(std::env::current_exe()?);
+    command.args([resource_agents::ocf::OWN_COMMAND, AGENT, action]);
+    Ok(command)
 }
 
 /// Sends a request, and waits for the reply.
 pub(super) fn send(settings: &Settings, request: Request, timeout: Duration) -> Result<Reply> {
-    let stream =
-        connect(settings).map_err(|_| "the server was started outside of the cluster, or its supervisor was killed")?;
-    let reply = write_line(&stream, &request).and_then(|()| read_line(&stream, timeout));
+    let stream = UnixStream::connect(&settings.socket)
+        .map_err(|_| "the server was started outside of the cluster, or its supervisor was killed")?;
+    let reply = write_line(&stream, &request).and_then(|()| read_line(&stream, Some(timeout)));
     reply.map_err(|_| "the supervisor of the server does not reply".to_owned())
 }
 
 /// Returns the ID of the supervisor and of its process group, if it runs.
 pub(super) fn supervisor_pid(settings: &Settings) -> Option<Pid> {
-    let pid = getsockopt(&connect(settings).ok()?, sockopt::PeerCredentials).ok()?.pid();
+    let pid = getsockopt(&UnixStream::connect(&settings.socket).ok()?, sockopt::PeerCredentials).ok()?.pid();
     (pid > 1).then(|| Pid::from_raw(pid))
 }
 
@@ -85,28 +82,18 @@ pub(super) fn spawn_supervisor(settings: &Settings) -> Result {
     if supervisor_pid(settings).is_some() {
         return Ok(());
     }
-    let program = std::env::current_exe().map_err(|error| error.to_string())?;
-    let mut command = Command::new(&program);
-    command
-        .args([resource_agents::ocf::OWN_COMMAND, AGENT, SUPERVISE])
-        .process_group(0)
-        .stdout(Stdio::null())
-        .stderr(Stdio::piped());
-    let child = as_daemon(|| command.spawn()).map_err(cannot("run", &program))?;
+    let child = own_command(SUPERVISE)
+        .and_then(|mut it| it.process_group(0).stdout(Stdio::null()).stderr(Stdio::piped()).spawn());
+    let child = child.map_err(|error| format!("cannot start the supervisor: {error}"))?;
     let mut error = String::new();
     let _ = child.stderr.map(|mut pipe| pipe.read_to_string(&mut error));
     if error.is_empty() { Ok(()) } else { Err(error.trim_start_matches("ocf-exit-reason:").to_owned()) }
 }
 
-/// Opens the socket of the supervisor, and closes the pipe for which [`spawn_supervisor`] waits.
+/// Opens the socket of the supervisor, which the owner cannot reach.
 pub(super) fn listen(settings: &Settings) -> Result<UnixListener> {
-    let path = socket_path(settings);
-    let listener = as_daemon(|| {
-        DirBuilder::new().recursive(true).mode(0o700).create(path.with_file_name(""))?;
-        let _ = fs::remove_file(&path);
-        let listener = UnixListener::bind(&path)?;
-        nix::unistd::dup2_stderr(io::stdout())?;
-        Ok(listener)
-    });
-    listener.map_err(cannot("create", &path))
+    let path = &settings.socket;
+    let _ = fs::remove_file(path);
+    let parent = DirBuilder::new().recursive(true).mode(0o700).create(path.with_file_name(""));
+    parent.and_then(|()| UnixListener::bind(path)).map_err(cannot("create", path))
 }

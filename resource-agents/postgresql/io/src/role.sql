@@ -5,6 +5,7 @@ SET log_statement = none;
 SET log_min_duration_statement = -1;
 SET log_min_error_statement = panic;
 SET pg_stat_statements.track_utility = off;
+SET password_encryption = 'scram-sha-256';
 BEGIN;
 SELECT 'CREATE ROLE paceline' WHERE to_regrole('paceline') IS NULL \gexec
 ALTER ROLE paceline LOGIN REPLICATION PASSWORD :password;

@@ -1,8 +1,8 @@
-//! Processes of the server, and the settings that the agent passes to it.
+//! Start of the server, and the settings that the agent passes to it.
 
 use super::peers::Endpoint;
 use super::settings::{Settings, cannot, error_in, output};
-use super::{Result, directory, query};
+use super::{Result, directory, processes, query};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use postgresql::Nodes;
@@ -10,10 +10,9 @@ use std::fs;
 use std::io::{BufRead, BufReader, Read};
 use std::os::unix::net::UnixDatagram;
 use std::os::unix::process::CommandExt;
-use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::thread::{self, JoinHandle};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// File in the data directory with which the server starts as a standby.
 pub(super) const STANDBY_SIGNAL: &str = "standby.signal";
@@ -28,9 +27,6 @@ wal_sender_timeout = 5s
 wal_receiver_timeout = 5s
 wal_receiver_status_interval = 1s
 wal_retrieve_retry_interval = 1s";
-
-/// Time for processes to end after a signal that they do not delay.
-const EXIT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Maximum length of a message in the log, in bytes.
 const MAX_LINE: u64 = 8192;
@@ -78,13 +74,13 @@ pub(super) fn reload(settings: &Settings) {
 /// Returns the command `postgres` for this instance, after the options that must come `first`.
 pub(super) fn command(settings: &Settings, first: &[&str]) -> Command {
     // After a reboot, another process can have the ID in this file.
-    if processes(settings).is_empty() {
+    if processes::find(settings).is_empty() {
         let _ = fs::remove_file(settings.data.join(PID_FILE));
     }
     let mut command = settings.command("postgres");
     command.current_dir(&settings.data).args(first).arg("-D").arg(&settings.config).args([
         format!("--config-file={}/postgresql.conf", settings.work.display()),
-        data_option(settings),
+        format!("--data-directory={}", settings.data.display()),
         format!("--port={}", settings.port),
     ]);
     command.args([
@@ -104,6 +100,7 @@ pub(super) fn start(
     options: &[String],
     on_exit: impl FnOnce() + Send + 'static,
 ) -> Result<JoinHandle<String>> {
+    *processes::STARTED_IN.lock().expect("a panic ends the process") = directory::open(&settings.data).ok();
     let child =
         command(settings, &[]).args(options).process_group(0).stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
     let (mut child, settings) = (child.map_err(cannot("start", &settings.data))?, settings.clone());
@@ -136,69 +133,17 @@ pub(super) fn recover(settings: &Settings) -> Result {
     output(command(settings, &["--single"]).args(["--wal-keep-size=100TB", "template1"])).map(drop)
 }
 
-fn data_option(settings: &Settings) -> String {
-    format!("--data-directory={}", settings.data.display())
-}
-
-/// Returns the data directory of a process of any server.
-fn directory_of(pid: Pid) -> Option<PathBuf> {
-    let name = fs::read_to_string(format!("/proc/{pid}/comm")).ok()?;
-    matches!(name.trim_end(), "postgres" | "postmaster" | "setpriv")
-        .then(|| fs::read_link(format!("/proc/{pid}/cwd")).ok())?
-}
-
-/// Returns all processes of the server, even if the postmaster has ended, or its directory was renamed.
-pub(super) fn processes(settings: &Settings) -> Vec<Pid> {
-    let all = fs::read_dir("/proc").into_iter().flatten().filter_map(|it| it.ok()?.file_name().to_str()?.parse().ok());
-    let all = Vec::from_iter(all.map(Pid::from_raw).filter_map(|pid| Some((pid, directory_of(pid)?))));
-    let is_main = |pid: Pid| {
-        fs::read_to_string(format!("/proc/{pid}/cmdline"))
-            .is_ok_and(|line| line.split('\0').any(|it| it == data_option(settings)))
-    };
-    let used = Vec::from_iter(all.iter().filter(|it| is_main(it.0)).map(|it| &it.1).chain([&settings.data]));
-    all.iter().filter(|it| used.contains(&&it.1)).map(|it| it.0).collect()
-}
-
 fn pid_file_line(settings: &Settings, at: usize) -> Option<String> {
-    fs::read_to_string(settings.data.join(PID_FILE)).ok()?.lines().nth(at).map(|line| line.trim().to_owned())
+    directory::read(&settings.data.join(PID_FILE)).ok()?.lines().nth(at).map(|line| line.trim().to_owned())
 }
 
 /// Returns the main process of the server, if it runs.
 pub(super) fn postmaster(settings: &Settings) -> Option<Pid> {
-    pid_file_line(settings, 0)?
-        .parse()
-        .ok()
-        .map(Pid::from_raw)
-        .filter(|pid| directory_of(*pid).as_ref() == Some(&settings.data))
+    let pid = Pid::from_raw(pid_file_line(settings, 0)?.parse().ok()?);
+    processes::works_in(settings, pid, &[fs::metadata(&settings.data).ok()?]).then_some(pid)
 }
 
 /// Returns the directory of the server's socket, once it accepts connections.
 pub(super) fn socket_directory(settings: &Settings) -> Option<String> {
     pid_file_line(settings, 7).filter(|state| state == "ready").and(pid_file_line(settings, 4))
-}
-
-/// Ends the server, if possible with a checkpoint that its standbys receive.
-pub(super) fn shut_down(settings: &Settings, clean_timeout: Duration) -> Result {
-    let ends_within = |timeout| {
-        let (began, mut left) = (Instant::now(), processes(settings));
-        while !left.is_empty() && began.elapsed() < timeout {
-            thread::sleep(Duration::from_millis(3));
-            left.retain(|pid| directory_of(*pid).is_some());
-        }
-        processes(settings).is_empty()
-    };
-    let signal_all = |signal| processes(settings).into_iter().for_each(|pid| _ = kill(pid, signal));
-    signal_all(Signal::SIGCONT);
-    if postmaster(settings).is_some_and(|pid| kill(pid, Signal::SIGINT).is_ok()) {
-        let (began, mut has_checkpoint) = (Instant::now(), false);
-        // After its checkpoint, the server would wait for the slowest standby.
-        while !ends_within(Duration::from_millis(400)) && !has_checkpoint && began.elapsed() < clean_timeout {
-            has_checkpoint = directory::read_control(settings).is_ok_and(|it| it.is_clean);
-        }
-    }
-    let has_ended = [Signal::SIGQUIT, Signal::SIGKILL, Signal::SIGKILL].into_iter().any(|signal| {
-        signal_all(signal);
-        ends_within(EXIT_TIMEOUT)
-    });
-    has_ended.then_some(()).ok_or_else(|| "the server cannot be killed; its disk may hang".to_owned())
 }

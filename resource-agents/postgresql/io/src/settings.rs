@@ -1,9 +1,9 @@
 //! Parameters of an instance, and calls of PostgreSQL's programs as the owner of its data.
 
-use super::Result;
+use super::{AGENT, Result, directory};
 use config::NodeId;
-use nix::unistd::{User, getegid, geteuid, setfsgid, setfsuid};
-use std::ffi::OsStr;
+use nix::unistd::{User, geteuid, initgroups, setresgid, setresuid};
+use std::ffi::{CString, OsStr};
 use std::fs;
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -13,6 +13,9 @@ use std::time::Duration;
 
 /// Supported major versions of PostgreSQL.
 const VERSIONS: std::ops::RangeInclusive<u32> = 15..=18;
+
+/// Option of libpq 16 and later, with which a server cannot request the password as plain text.
+const REQUIRE_SCRAM: &str = "require_auth=scram-sha-256";
 
 /// Parameters of an instance.
 #[derive(Clone)]
@@ -29,6 +32,12 @@ pub(super) struct Settings {
     bindir: Option<PathBuf>,
     pub(super) port: u16,
     pub(super) password: String,
+    /// File from which PostgreSQL reads the password for other instances.
+    pub(super) password_file: PathBuf,
+    /// [`REQUIRE_SCRAM`], or empty if libpq does not have it.
+    pub(super) authentication: &'static str,
+    /// Socket of the supervisor, next to that of the daemon.
+    pub(super) socket: PathBuf,
     /// `true` if writes do not wait while there is no standby.
     pub(super) continues_alone: bool,
     pub(super) owner: User,
@@ -57,10 +66,17 @@ impl Settings {
         let data = path_parameter("datadir")?.ok_or("`datadir` is missing")?;
         let user = parameter("user").unwrap_or_else(|| "postgres".to_owned());
         let port = parameter("port").map_or(Some(5432), |text| text.parse().ok().filter(|port| *port > 0));
+        let name = std::env::var("OCF_RESOURCE_INSTANCE").unwrap_or_default();
+        let node = NodeId::new(&parameter("CRM_meta_on_node").unwrap_or_default())
+            .map_err(|_| "only a cluster can call this agent")?;
+        let sockets = PathBuf::from(std::env::var_os("PACELINE_SOCKET").unwrap_or_default()).with_file_name(AGENT);
+        let passwords = if geteuid().is_root() { Path::new("/run/paceline-postgresql") } else { &sockets };
         Ok(Settings {
-            name: std::env::var("OCF_RESOURCE_INSTANCE").unwrap_or_default(),
-            node: NodeId::new(&parameter("CRM_meta_on_node").unwrap_or_default())
-                .map_err(|_| "only a cluster can call this agent")?,
+            password_file: passwords.join(format!("{node}.{name}.pgpass")),
+            authentication: "",
+            socket: sockets.join(&name),
+            name,
+            node,
             config: path_parameter("confdir")?.unwrap_or_else(|| data.clone()),
             work: data.with_added_extension("paceline"),
             data,
@@ -77,25 +93,43 @@ impl Settings {
             owner: User::from_name(&user)
                 .ok()
                 .flatten()
-                .ok_or_else(|| format!("there is no user {user}; is PostgreSQL installed?"))?,
+                .filter(|it| !it.uid.is_root())
+                .ok_or_else(|| format!("there is no unprivileged user {user}; is PostgreSQL installed?"))?,
             timeout: Duration::from_millis(
                 parameter("CRM_meta_timeout").and_then(|it| it.parse().ok()).unwrap_or(20_000),
             ),
         })
     }
 
-    /// Returns the file from which PostgreSQL reads the password for other instances. It is in memory, except in a
-    /// sandbox without `root`.
-    pub(super) fn password_file(&self) -> PathBuf {
-        let directory = if geteuid().is_root() { Path::new("/run/paceline-postgresql") } else { &self.work };
-        directory.join(format!("{}.{}.pgpass", self.node, self.name))
+    /// Turns this process into one of the owner, for good. The owner can signal it, but not read its memory or take its
+    /// sockets. Returns the settings with the paths that the owner sees.
+    pub(super) fn become_owner(self) -> Result<Settings> {
+        let User { name, uid, gid, .. } = self.owner;
+        let change = || {
+            if geteuid() != uid {
+                // Debian gives access to the TLS key through a group.
+                initgroups(&CString::new(name.as_str())?, gid)?;
+                setresgid(gid, gid, gid).and_then(|()| setresuid(uid, uid, uid))?;
+            }
+            nix::sys::prctl::set_dumpable(false)?;
+            std::env::set_current_dir("/")
+        };
+        change().map_err(|error| format!("cannot become the user {name}: {error}"))?;
+        Ok(Settings { password_file: self.password_file, ..Settings::from_environment()? })
+    }
+
+    /// Finds out if the libpq of the present version has [`REQUIRE_SCRAM`].
+    pub(super) fn detect_authentication(&mut self) {
+        let status = self.command("pg_isready").arg(format!("--dbname=host=/dev/null {REQUIRE_SCRAM}")).output();
+        // 3 means an invalid option.
+        self.authentication = if status.is_ok_and(|it| it.status.code() == Some(3)) { "" } else { REQUIRE_SCRAM };
     }
 
     /// Checks that this host can run the instance.
     pub(super) fn check(&self) -> Result {
         let file = self.config.join("postgresql.conf");
         if self.config != self.data {
-            fs::File::open(&file).map_err(cannot("read", &file))?;
+            directory::open(&file).map_err(cannot("read", &file))?;
         }
         let version = output(self.command("postgres").arg("--version"));
         let version = version.map_err(|why| format!("{why}; install PostgreSQL, or set `bindir`"))?;
@@ -105,7 +139,7 @@ impl Settings {
         }
         let parent = self.data.parent().unwrap_or(&self.data);
         let around = fs::metadata(parent).map_err(cannot("read", parent))?;
-        if around.uid() != self.owner.uid.as_raw() || self.owner.uid.is_root() {
+        if around.uid() != self.owner.uid.as_raw() {
             return Err(format!(
                 "{} must belong to the user of PostgreSQL: new copies are made there",
                 parent.display()
@@ -117,15 +151,9 @@ impl Settings {
         Ok(())
     }
 
-    /// Limits this thread and later ones to the file permissions of the owner, who can put links in its directories.
-    pub(super) fn access_files_as_owner(&self) {
-        setfsgid(self.owner.gid);
-        setfsuid(self.owner.uid);
-    }
-
     /// Returns the path of a program: by default from the package for the version of the data, or the newest one.
     fn program(&self, name: &str) -> PathBuf {
-        let own = fs::read_to_string(self.data.join("PG_VERSION")).ok().and_then(|text| text.trim().parse().ok());
+        let own = directory::read(&self.data.join("PG_VERSION")).ok().and_then(|text| text.trim().parse().ok());
         let packages = own.into_iter().chain(VERSIONS.rev());
         let mut packages = packages.flat_map(|it| {
             [format!("/usr/lib/postgresql/{it}/bin"), format!("/usr/pgsql-{it}/bin")].map(PathBuf::from)
@@ -133,16 +161,11 @@ impl Settings {
         self.bindir.clone().or_else(|| packages.find(|it| it.join("postgres").exists())).unwrap_or_default().join(name)
     }
 
-    /// Returns a command that runs one of PostgreSQL's programs as the owner, with English messages.
+    /// Returns a command that runs one of PostgreSQL's programs, with English messages.
     pub(super) fn command(&self, program: &str) -> Command {
-        let mut command = Command::new("setpriv");
-        if geteuid() != self.owner.uid {
-            // Debian gives access to the TLS key through a group.
-            command
-                .args([format!("--reuid={}", self.owner.uid), format!("--regid={}", self.owner.gid)])
-                .arg("--init-groups");
-        }
-        command.arg(self.program(program)).env("HOME", &self.owner.dir).env("LANG", "C.UTF-8");
+        assert!(!geteuid().is_root(), "only the owner runs its programs");
+        let mut command = Command::new(self.program(program));
+        command.env("HOME", &self.owner.dir).env("LANG", "C.UTF-8");
         command.env_remove("OCF_RESKEY_password").stdin(Stdio::null());
         command
     }
@@ -151,15 +174,6 @@ impl Settings {
     pub(super) fn run_on(&self, directory: &Path, program: &str, options: &[impl AsRef<OsStr>]) -> Result<String> {
         output(self.command(program).arg("-D").arg(directory).args(options))
     }
-}
-
-/// Calls `access` with the file permissions of the daemon.
-pub(super) fn as_daemon<T>(access: impl FnOnce() -> T) -> T {
-    let (user, group) = (setfsuid(geteuid()), setfsgid(getegid()));
-    let result = access();
-    setfsgid(group);
-    setfsuid(user);
-    result
 }
 
 /// Runs a command, and returns its output.

@@ -5,6 +5,7 @@ use super::offer::Offer;
 use super::peers::{Endpoint, FORCE, Report};
 use super::promotion::{compare_reports, describe_obstacle};
 use super::query::{self, State};
+use super::relay::Call;
 use super::repair::Repair;
 use super::supervisor::{GRACE, Instance};
 use super::{Result, limits, server, wal};
@@ -215,7 +216,7 @@ impl Standby {
     }
 
     fn begin(&mut self, it: &mut Instance, repair: Repair) -> Result {
-        if !it.peers.is_managed() {
+        if it.relay.call(&Call::IsManaged) != Ok(true) {
             return Err(format!("it needs {}, but is unmanaged", repair.name()));
         }
         server::log(&it.settings, &format!("running {}", repair.name()));

@@ -1,16 +1,18 @@
 //! Process that runs next to the server from its start to its stop. In each step it reads the attributes of the
 //! cluster, then the state of the server, acts as its role requires, and reports the result.
 
-use super::peers::{self, Endpoint, Peers, Report, Snapshot};
+use super::peers::{Endpoint, Peers, Report, Snapshot};
 use super::primary::Primary;
 use super::promotion::Promotion;
 use super::query::{self, Sessions, State};
+use super::relay::{Call, Relay};
 use super::requests::{self, Caller, Reply, Request};
-use super::settings::Settings;
+use super::settings::{Settings, cannot};
 use super::standby::Standby;
-use super::{Result, directory, server};
+use super::{Result, access, processes, server};
 use api::replication::{Replication, ReplicationState};
 use resource_agents::Outcome;
+use std::os::unix::fs::DirBuilderExt;
 use std::sync::mpsc::{SyncSender, sync_channel};
 use std::sync::{Arc, Mutex};
 use std::thread;
@@ -38,7 +40,7 @@ type Input = Option<(Request, Caller)>;
 pub(super) struct Instance {
     pub(super) settings: Settings,
     pub(super) sessions: Sessions,
-    pub(super) peers: Peers,
+    pub(super) relay: Relay,
     pub(super) cluster: Snapshot,
     pub(super) report: Report,
     /// Promotion score, if the instance may be promoted.
@@ -48,6 +50,8 @@ pub(super) struct Instance {
     /// Last time at which the server replied to a new client.
     replied: Instant,
     inputs: SyncSender<Input>,
+    /// Queue for [`access::admit`], which can wait for a name server.
+    admissions: SyncSender<Vec<String>>,
 }
 
 impl Instance {
@@ -59,11 +63,13 @@ impl Instance {
 
     /// Forgets the previous server.
     pub(super) fn on_started(&mut self) {
+        self.settings.detect_authentication();
         (self.sessions, self.replied) = (Sessions::new(self.settings.clone()), Instant::now());
     }
 
     /// Returns the state of a server that should run. Records a failure if it does not, or has the other role.
     pub(super) fn read_state(&mut self, is_standby: bool) -> Result<State> {
+        let _ = self.admissions.try_send(self.cluster.hosts.clone());
         let (settings, is_due) = (&self.settings, self.replied.elapsed() > SERVER_TIMEOUT / 4);
         let is_silent = is_due && !query::replies(settings);
         if is_due && !is_silent {
@@ -115,28 +121,37 @@ struct Supervisor {
 
 /// Runs until a stop kills the process.
 pub(super) fn run(settings: Settings) -> Result {
-    let mut peers = Peers::new(&settings);
-    let report = Report { endpoint: Endpoint { host: peers.own_host()?, port: settings.port }, ..Report::default() };
-    directory::prepare_work(&settings)?;
+    Peers::new(&settings).check_member()?;
     // An operator may have started the server since the probe.
-    server::shut_down(&settings, settings.timeout / 2)?;
+    processes::shut_down(&settings, settings.timeout / 2)?;
     let (listener, (inputs, queue)) = (requests::listen(&settings)?, sync_channel(1));
+    access::write_password(&settings)?;
+    let events = inputs.clone();
+    let relay = Relay::start(move || drop(events.try_send(None))).map_err(|error| format!("cannot start: {error}"))?;
+    let mut settings = settings.become_owner()?;
+    settings.check().map(|()| settings.detect_authentication())?;
+    let work = &settings.work;
+    std::fs::DirBuilder::new().recursive(true).mode(0o700).create(work).map_err(cannot("create", work))?;
+    // The start waits until this pipe is closed.
+    nix::unistd::dup2_stderr(std::io::stdout()).map_err(|error| error.to_string())?;
+    let (copy, (admissions, hosts)) = (settings.clone(), sync_channel::<Vec<String>>(0));
+    thread::spawn(move || hosts.iter().map(|it| access::admit(&copy, &it)).for_each(|_| thread::sleep(GRACE)));
+    let report = Report { endpoint: Endpoint { host: String::new(), port: settings.port }, ..Report::default() };
     let health = Arc::new(Mutex::new(((Outcome::Ok, None), Instant::now())));
     let instance = Instance {
         sessions: Sessions::new(settings.clone()),
         settings,
-        peers,
+        relay,
         cluster: Snapshot::default(),
         report,
         score: None,
         failure: None,
         replied: Instant::now(),
         inputs: inputs.clone(),
+        admissions,
     };
-    let wake = instance.waker();
     let mut supervisor =
         Supervisor { instance, role: Role::Standby(Standby::new(), None), waiting: None, health: Arc::clone(&health) };
-    thread::spawn(move || peers::follow_events(wake));
     thread::spawn(move || {
         for (request, caller) in std::iter::repeat_with(|| Caller::accept(&listener)).flatten() {
             let (reply, time) = health.lock().expect("a panic ends the process").clone();
@@ -154,7 +169,7 @@ pub(super) fn run(settings: Settings) -> Result {
             last = None;
         }
         let instance = &mut supervisor.instance;
-        let is_current = instance.peers.read().map(|cluster| instance.cluster = cluster).is_ok();
+        let is_current = instance.relay.call(&Call::Read).map(|cluster| instance.cluster = cluster).is_ok();
         let is_repaired = matches!(&supervisor.role, Role::Standby(it, _) if it.is_repaired());
         let now = Some((instance.cluster.clone(), server::postmaster(&instance.settings), is_repaired));
         if now != last {
@@ -176,7 +191,7 @@ impl Supervisor {
                 self.waiting = Some((caller, Instant::now() + GRACE))
             }
             (Request::Demote(timeout), role) => {
-                let result = server::shut_down(&instance.settings, timeout);
+                let result = processes::shut_down(&instance.settings, timeout);
                 match role {
                     Role::Standby(standby, promotion) => {
                         standby.on_shutdown();
@@ -190,7 +205,7 @@ impl Supervisor {
                 caller.finish(result);
             }
             (Request::Stop(timeout), _) => {
-                caller.finish(server::shut_down(&instance.settings, timeout));
+                caller.finish(processes::shut_down(&instance.settings, timeout));
                 // This also ends a repair.
                 let _ = nix::sys::signal::killpg(nix::unistd::getpid(), nix::sys::signal::Signal::SIGKILL);
             }
@@ -203,7 +218,7 @@ impl Supervisor {
         // The permission must not apply to a later failure.
         if instance.cluster.is_forced && (instance.cluster.primary().is_some() || matches!(self.role, Role::Primary(_)))
         {
-            let _ = instance.peers.end_force();
+            let _ = instance.relay.call::<()>(&Call::EndForce);
         }
         match &mut self.role {
             Role::Primary(primary) => primary.step(instance),
@@ -226,7 +241,7 @@ impl Supervisor {
     }
 
     fn publish(&mut self) {
-        let Instance { peers, report, score, failure, .. } = &mut self.instance;
+        let Instance { relay, report, score, failure, .. } = &mut self.instance;
         let (lags, outcomes, is_settled) = match &self.role {
             Role::Primary(it) => (Some(&it.lags), [Outcome::Promoted, Outcome::FailedPromoted], it.has_standby()),
             Role::Standby(..) => (None, [Outcome::Ok, Outcome::Error], score.is_some() || report.data.is_some()),
@@ -234,7 +249,7 @@ impl Supervisor {
         *self.health.lock().expect("a panic ends the process") =
             ((outcomes[usize::from(failure.is_some())], failure.clone()), Instant::now());
         // The next step tries again.
-        let is_published = peers.publish(report, *score, lags).is_ok();
+        let is_published = relay.call::<()>(&Call::Publish(report.clone(), *score, lags.cloned())).is_ok();
         if let Some((caller, _)) = self.waiting.take_if(|(_, end)| is_published && is_settled || *end <= Instant::now())
         {
             caller.finish(Ok(()));

@@ -1,0 +1,68 @@
+//! Child of the supervisor that keeps the rights of the daemon. It runs only the [`Call`]s, for its own instance, and
+//! ends with the supervisor. Its input is a socket for these calls. Its output has a byte for each cluster event.
+
+use super::peers::{self, Peers, Report};
+use super::requests::{own_command, read_line, write_line};
+use super::settings::Settings;
+use super::{RELAY, Result};
+use api::replication::Lags;
+use postgresql::Record;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::io::{self, Read, Write};
+use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::net::UnixStream;
+use std::process::Stdio;
+
+/// Call of a method of [`Peers`].
+#[derive(Serialize, Deserialize)]
+pub(super) enum Call {
+    Read,
+    Publish(Report, Option<u32>, Option<Lags>),
+    EndForce,
+    Store(Record),
+    IsManaged,
+    PossibleNodes,
+}
+
+/// Connection of the supervisor to its relay.
+pub(super) struct Relay(UnixStream);
+
+impl Relay {
+    /// Starts the relay. Calls `wake` after events of the cluster, and ends this process if the relay ends.
+    pub(super) fn start(wake: impl Fn() + Send + 'static) -> io::Result<Relay> {
+        let ((own, other), (mut events, output)) = (UnixStream::pair()?, io::pipe()?);
+        own_command(RELAY)?.stdin(OwnedFd::from(other)).stdout(output).stderr(Stdio::null()).spawn()?;
+        std::thread::spawn(move || {
+            while events.read_exact(&mut [0]).is_ok() {
+                wake();
+            }
+            std::process::exit(1)
+        });
+        Ok(Relay(own))
+    }
+
+    pub(super) fn call<T: DeserializeOwned>(&self, call: &Call) -> Result<T> {
+        write_line(&self.0, call).and_then(|()| read_line(&self.0, None)).map_err(|error| error.to_string())?
+    }
+}
+
+/// Replies to calls until the supervisor ends.
+pub(super) fn run(settings: &Settings) -> Result {
+    let stream = UnixStream::from(io::stdin().as_fd().try_clone_to_owned().map_err(|error| error.to_string())?);
+    let mut peers = Peers::new(settings);
+    std::thread::spawn(|| peers::follow_events(|| drop(io::stdout().write_all(b"\n"))));
+    while let Ok(call) = read_line(&stream, None) {
+        let reply = match call {
+            Call::Read => json!(peers.read()),
+            Call::Publish(report, score, lags) => json!(peers.publish(&report, score, lags.as_ref())),
+            Call::EndForce => json!(peers.set(peers::FORCE, None)),
+            Call::Store(record) => json!(peers.store(&record)),
+            Call::IsManaged => json!(peers.is_managed()),
+            Call::PossibleNodes => json!(peers.possible_nodes()),
+        };
+        let _ = write_line(&stream, &reply);
+    }
+    Ok(())
+}

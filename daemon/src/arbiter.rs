@@ -11,7 +11,7 @@ use config::Arbiter;
 use crm::node::{Input, Node};
 use membership::{Incarnation, RingId};
 use membership_io::Identity;
-use resource_agents::{Exit, Invocation, InvocationResult};
+use resource_agents::{Exit, Invocation, InvocationResult, single_line};
 use resource_agents_io::{Runner, RunnerOptions};
 use std::future::poll_fn;
 use std::pin::Pin;
@@ -147,15 +147,15 @@ impl ArbiterLink {
             };
             match event {
                 ArbiterEvent::Up(address) => return Some(Input::ArbiterConnection(Ok(address.to_string()))),
-                ArbiterEvent::Down(reason) => return Some(Input::ArbiterConnection(Err(reason))),
+                ArbiterEvent::Down(reason) => return Some(Input::ArbiterConnection(Err(single_line(&reason)))),
                 // The reply is about an earlier view.
                 ArbiterEvent::Answer(ring, _) if current != Some(&ring) => {}
                 ArbiterEvent::Answer(_, VoteDecision::Granted) => break true,
                 ArbiterEvent::Answer(ring, VoteDecision::Waiting(why)) => {
-                    tracing::debug!("the arbiter has not decided about {ring} yet: {why}");
+                    tracing::debug!("the arbiter has not decided about {ring} yet: {}", single_line(&why));
                 }
                 ArbiterEvent::Answer(ring, VoteDecision::Denied(why)) => {
-                    tracing::info!("the arbiter does not vote for the view {ring}: {why}");
+                    tracing::info!("the arbiter does not vote for the view {ring}: {}", single_line(&why));
                     break false;
                 }
             }

@@ -240,6 +240,8 @@ async fn read_messages(mut receive: RecvStream, heard: mpsc::Sender<Result<FromA
         if heard.send(next).await.is_err() || last {
             return;
         }
+        // A hostile arbiter must not keep the node busy, or fill its memory.
+        sleep(Duration::from_millis(5)).await;
     }
 }
 

@@ -15,13 +15,14 @@ use config::{NodeId, format_fingerprint, parse_fingerprint};
 use membership_io::{
     Authority, Identity, IdentityError, Peer, cluster_id, read_trust_list, save_trust_list, verify_chain,
 };
+use nix::unistd::{setfsgid, setfsuid};
 use rustls::pki_types::CertificateDer;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt, chown};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, RwLock};
 
@@ -103,6 +104,7 @@ impl Registry {
     /// # Errors
     /// Fails if there is a key already, or if the files cannot be written.
     pub fn init(&self) -> Result<[u8; 32], RegistryError> {
+        self.act_as_owner();
         let keys = self.keys_directory();
         if keys.exists() {
             let shown = format_fingerprint(&self.fingerprint()?);
@@ -114,7 +116,6 @@ impl Registry {
         }
         let me = NodeId::new("arbiter").expect("a valid name");
         Authority::create("arbiter")?.issue(&me)?.save(&keys)?;
-        self.adopt_owner(&keys)?;
         self.fingerprint()
     }
 
@@ -145,6 +146,7 @@ impl Registry {
     /// Fails if the name is invalid, if another cluster has this name or id, or if there are too many clusters.
     pub fn add_cluster(&self, name: &str, trust: &TrustList) -> Result<(), RegistryError> {
         NodeId::new(name).map_err(|error| RegistryError::Refused(format!("invalid cluster name {name:?}: {error}")))?;
+        self.act_as_owner();
         let known = self.load_clusters()?;
         for (other, list) in &known {
             let text = match (other == name, cluster_id(list) == cluster_id(trust)) {
@@ -157,8 +159,7 @@ impl Registry {
         if known.len() >= MAX_CLUSTERS && !known.contains_key(name) {
             return Err(RegistryError::Refused(format!("limit of {MAX_CLUSTERS} clusters reached")));
         }
-        save_trust_list(&self.cluster_directory(name), trust)?;
-        self.adopt_owner(&self.directory.join("clusters"))
+        Ok(save_trust_list(&self.cluster_directory(name), trust)?)
     }
 
     /// Removes a cluster and the stored grant of the arbiter's votes for it.
@@ -166,6 +167,7 @@ impl Registry {
     /// # Errors
     /// Fails if there is no such cluster, or if its files cannot be deleted.
     pub fn remove_cluster(&self, name: &str) -> Result<(), RegistryError> {
+        self.act_as_owner();
         let directory = self.cluster_directory(name);
         if NodeId::new(name).is_err() || !directory.exists() {
             return Err(RegistryError::Refused(format!("there is no cluster {name}")));
@@ -198,7 +200,10 @@ impl Registry {
             let name = entry.map_err(failed)?.file_name().to_string_lossy().into_owned();
             let file = self.cluster_directory(&name).join("ca.pem");
             if !name.starts_with('.') && file.exists() {
-                clusters.insert(name, read_trust_list(&file)?);
+                // A cluster chooses the content of `ca.pem`, so that must neither fail the start nor decide its id.
+                let list =
+                    fs::read(file.with_file_name("trust.json")).ok().and_then(|it| serde_json::from_slice(&it).ok());
+                clusters.insert(name, list.map_or_else(|| read_trust_list(&file), Ok)?);
             }
         }
         Ok(clusters)
@@ -255,20 +260,12 @@ impl Registry {
         replace_file(&self.cluster_directory(name), "grant.json", &text)
     }
 
-    /// Gives files that an administrator created in the state directory to the directory's owner.
-    fn adopt_owner(&self, path: &Path) -> Result<(), RegistryError> {
-        let failed = |path: &Path, source| RegistryError::File { what: "chown", path: path.to_owned(), source };
-        let owner = fs::metadata(&self.directory).map_err(|error| failed(&self.directory, error))?;
-        let of = fs::metadata(path).map_err(|error| failed(path, error))?;
-        if (of.uid(), of.gid()) != (owner.uid(), owner.gid()) {
-            chown(path, Some(owner.uid()), Some(owner.gid())).map_err(|error| failed(path, error))?;
+    /// Gives this thread the file rights of the directory's owner, whose links must not mislead `root`.
+    fn act_as_owner(&self) {
+        if let Ok(owner) = fs::metadata(&self.directory) {
+            setfsgid(owner.gid().into());
+            setfsuid(owner.uid().into());
         }
-        if of.is_dir() {
-            for entry in fs::read_dir(path).map_err(|error| failed(path, error))? {
-                self.adopt_owner(&entry.map_err(|error| failed(path, error))?.path())?;
-            }
-        }
-        Ok(())
     }
 }
 

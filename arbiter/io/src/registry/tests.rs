@@ -111,3 +111,49 @@ fn bad_names_and_files_are_refused_in_words() {
     assert!(registry.remove_cluster("..").is_err());
     assert!(registry.remove_cluster("shop").unwrap_err().to_string().contains("no cluster shop"));
 }
+
+#[test]
+fn a_cluster_can_neither_stop_the_arbiter_nor_claim_the_nodes_of_another_one() {
+    let (_, hostile) = authority("aaa");
+    std::thread::sleep(std::time::Duration::from_millis(5));
+    let (shop, trust) = authority("shop");
+    let mut foreign = serde_json::to_value(&hostile).unwrap();
+    foreign["earlier"] = serde_json::json!([{ "serial": 1, "pem": trust.authority().pem, "endorsement": null }]);
+    let mut empty = serde_json::to_value(&hostile).unwrap();
+    empty["retired_below"] = u64::MAX.into();
+    for forged in [foreign, empty] {
+        let home = tempfile::tempdir().unwrap();
+        let (registry, members) = (Registry::new(home.path()), ServedClusters::default());
+        registry.add_cluster("aaa", &hostile).unwrap();
+        registry.add_cluster("shop", &trust).unwrap();
+        members.replace(registry.load_clusters().unwrap());
+        let merged = members.merge("aaa", serde_json::from_value(forged).unwrap()).unwrap();
+        registry.store_trust_list("aaa", &merged).unwrap();
+        members.replace(registry.load_clusters().unwrap());
+        assert_eq!(members.verify(&keys(&shop).chain()).unwrap().0, "shop");
+    }
+}
+
+#[test]
+#[ignore = "needs root"]
+fn links_of_the_arbiters_user_do_not_mislead_root() {
+    use std::os::unix::fs::{PermissionsExt, chown, symlink};
+    let home = tempfile::tempdir().unwrap();
+    fs::set_permissions(home.path(), fs::Permissions::from_mode(0o755)).unwrap();
+    let [state, victim] = ["state", "victim"].map(|name| home.path().join(name));
+    fs::create_dir(&state).unwrap();
+    fs::create_dir_all(victim.join("data")).unwrap();
+    chown(&state, Some(65534), Some(65534)).unwrap();
+    symlink(&victim, state.join("clusters")).unwrap();
+    let registry = Registry::new(&state);
+    let commands: [fn(&Registry) -> bool; 3] = [
+        |it| it.init().is_ok(),
+        |it| it.add_cluster("shop", &authority("shop").1).is_err(),
+        |it| it.remove_cluster("data").is_err(),
+    ];
+    for command in commands {
+        assert!(std::thread::scope(|scope| scope.spawn(|| command(&registry)).join().unwrap()));
+    }
+    let owners = [&victim, &victim.join("data"), &state.join("keys")].map(|it| fs::metadata(it).unwrap().uid());
+    assert_eq!((owners, fs::read_dir(&victim).unwrap().count()), ([0, 0, 65534], 1));
+}

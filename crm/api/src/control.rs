@@ -237,7 +237,10 @@ pub enum ControlRequest {
     },
     /// Returns all attributes that were set.
     #[schemars(extend("get" = "attributes"))]
-    Attributes,
+    Attributes {
+        /// Service whose agent reads them. It gets none of the remote nodes that may not run the service.
+        service: Option<ResourceId>,
+    },
     /// Returns the nodes that can run resources, for agents.
     #[schemars(extend("get" = "nodes"))]
     Nodes,

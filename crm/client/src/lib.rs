@@ -199,7 +199,7 @@ impl Client {
 
     /// Returns the temporary and the permanent attributes.
     pub fn request_attributes(&mut self) -> Result<(TemporaryAttributes, Attributes), Failure> {
-        match self.request(&ControlRequest::Attributes, self.reply_timeout)? {
+        match self.request(&ControlRequest::Attributes { service: None }, self.reply_timeout)? {
             ControlResponse::Attributes { transient, lasting, .. } => Ok((transient, lasting)),
             other => Err(Failure::unexpected(&other)),
         }

@@ -19,7 +19,7 @@ pub const REPLY_FILES: [(&str, ControlRequest); 11] = [
     ("ring.json", ControlRequest::Ring),
     ("keys.json", ControlRequest::Keys),
     ("config.json", ControlRequest::Config),
-    ("attributes.json", ControlRequest::Attributes),
+    ("attributes.json", ControlRequest::Attributes { service: None }),
     ("nodes.json", ControlRequest::Nodes),
     ("operations.json", ControlRequest::Operations { node: None, resource: None }),
     ("situation.json", ControlRequest::Situation),

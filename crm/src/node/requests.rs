@@ -17,6 +17,7 @@ use api::{Attribute, AttributeTarget, RefusedChange};
 impl Node {
     pub(crate) fn handle_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
         let member = &mut self.member;
+        let own = &self.remote.node_of(client).unwrap_or(&member.me).clone();
         let answer = match request {
             ControlRequest::Status => {
                 self.send_summary(now, client);
@@ -59,13 +60,10 @@ impl Node {
                 ControlRequest::ApplyOffline { .. } => Err(offline_refusal()),
                 request => dry_run::request(member, now, client, request),
             },
-            ControlRequest::Health { resource } => {
-                queries::health_response(member, self.remote.node_of(client).unwrap_or(&member.me), resource.as_ref())
-                    .map(Some)
-            }
+            ControlRequest::Health { resource } => queries::health_response(member, own, resource.as_ref()).map(Some),
             ControlRequest::MissedIncidents => self.incidents.request(member, now.at, client),
             ControlRequest::Query { node, query } => {
-                self.queries.request(member.cib(), now.at, client, self.remote.node_of(client), node, query)
+                self.queries.request(member.cib(), now, client, self.remote.node_of(client), node, query)
             }
             ControlRequest::Fencing => Ok(Some(queries::fencing_response(member))),
             ControlRequest::Config => {
@@ -96,7 +94,7 @@ impl Node {
                 changes::dampen_attribute(member, now, client, node, name, cib::DampenedValue { value, delay_ms })
             }
             ControlRequest::Revocations => queries::revocations_response(member).map(Some),
-            ControlRequest::Attributes => Ok(Some(queries::attributes_response(member))),
+            ControlRequest::Attributes { service } => Ok(Some(queries::attributes_response(member, now, own, service))),
             ControlRequest::Secrets => {
                 Ok(Some(ControlResponse::Secrets { secrets: cib::secret_reports(member.cib()) }))
             }

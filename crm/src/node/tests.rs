@@ -18,6 +18,7 @@ mod devices;
 mod discovery;
 mod durable;
 mod guests;
+mod hostile_remote;
 mod incidents;
 mod introductions;
 mod jobs;

@@ -1,10 +1,11 @@
-//! Secrets that each remote node may receive: those of the resources that the constraints allow there.
+//! Resources that the constraints allow on each remote node. It gets the secrets and logs of only these, and only their
+//! agents see its attributes.
 //!
 //! Results of operations do not count, because a remote node can invent them.
 
 use super::settings::{Settings, settings_at};
 use cib::Cib;
-use config::{Discovery, NodeId, Role, Score, SecretId, secrets_in_sets, secrets_named};
+use config::{Discovery, NodeId, ResourceId, Role, Score, SecretId, secrets_in_sets, secrets_named};
 use scheduler::constraint::{Constraints, Location};
 use scheduler::facts::{Facts, operation};
 use scheduler::index::{NodeIx, ResourceIx};
@@ -19,6 +20,7 @@ pub(crate) struct SecretAccess {
     attributes: Vec<(NodeId, String, String)>,
     /// Earlier definitions of the resources in roll-outs.
     old: BTreeMap<String, ServiceDefinition>,
+    constraints: Option<Constraints>,
     pub(crate) allowed: BTreeMap<NodeId, BTreeSet<SecretId>>,
 }
 
@@ -34,17 +36,39 @@ pub(crate) fn secret_access(cib: &Cib, wall_ms: u64) -> Arc<SecretAccess> {
         settings: settings_at(cib, wall_ms),
         attributes: attributes.collect(),
         old: old.map(|(name, it)| (name.to_string(), it.clone())).collect(),
+        constraints: None,
         allowed: BTreeMap::new(),
     };
     cib.definitions.memo.update::<SecretAccess>(|last| {
         last.filter(|it| {
             Arc::ptr_eq(&it.settings, &new.settings) && it.attributes == new.attributes && it.old == new.old
         })
-        .unwrap_or_else(|| Arc::new(SecretAccess { allowed: find_allowed(cib, &new), ..new }))
+        .unwrap_or_else(|| Arc::new(find_allowed(cib, new)))
     })
 }
 
-fn find_allowed(cib: &Cib, input: &SecretAccess) -> BTreeMap<NodeId, BTreeSet<SecretId>> {
+/// Returns the remote nodes that may run a primitive at this time. Where it is not probed, it must have run.
+pub(crate) fn remote_hosts<'c>(cib: &'c Cib, wall_ms: u64, resource: &ResourceId) -> BTreeSet<&'c NodeId> {
+    let access = secret_access(cib, wall_ms);
+    let hosts =
+        access.constraints.iter().flat_map(|it| find_hosts(cib, access.settings.facts(), it, resource.base_name()));
+    let is_known = |it: &NodeId| cib.history(it, resource).is_some() || cib.definitions.is_probed(resource, it);
+    hosts.map(|(node, _)| node).filter(|it| is_known(it) && !cib.is_stopping(resource)).collect()
+}
+
+fn find_hosts<'c>(cib: &'c Cib, facts: &Facts<'_>, all: &Constraints, name: &str) -> Vec<(&'c NodeId, NodeIx)> {
+    let Some(at) = facts.resource_named(name) else { return Vec::new() };
+    let limits = Vec::from_iter(with_primaries(facts, all, at).into_iter().map(|it| {
+        let around = Vec::from_iter(facts.ancestors(it).chain([it]));
+        Vec::from_iter(all.locations.iter().filter(|it| it.role.is_none() && around.contains(&it.resource)))
+    }));
+    let runs_guest = cib.config.guests().any(|(_, it)| it.as_str() == name);
+    let remote = cib.config.nodes.values().filter(|node| node.is_remote() && (!runs_guest || node.guest_of.is_none()));
+    let places = remote.filter_map(|node| Some((&node.name, facts.node_named(node.name.as_str())?)));
+    places.filter(|(_, at)| limits.iter().all(|it| allow_node(it, *at, facts.options.symmetric_cluster))).collect()
+}
+
+fn find_allowed(cib: &Cib, input: SecretAccess) -> SecretAccess {
     let mut facts = input.settings.facts().clone();
     for (node, name, value) in &input.attributes {
         if let Some(node) = facts.node_named(node.as_str()) {
@@ -52,8 +76,6 @@ fn find_allowed(cib: &Cib, input: &SecretAccess) -> BTreeMap<NodeId, BTreeSet<Se
         }
     }
     let constraints = scheduler::constraint::resolve(&facts);
-    let remote = cib.config.nodes.values().filter(|node| node.is_remote());
-    let remote = Vec::from_iter(remote.filter_map(|node| Some((node, facts.node_named(node.name.as_str())?))));
     let mut allowed: BTreeMap<NodeId, BTreeSet<SecretId>> = BTreeMap::new();
     // A removed resource has lost its location constraints. Its node still has the secrets for the stop.
     for (name, agent) in cib.config.resources.iter().filter(|(name, _)| !cib.is_stopping(name)) {
@@ -66,21 +88,13 @@ fn find_allowed(cib: &Cib, input: &SecretAccess) -> BTreeMap<NodeId, BTreeSet<Se
         if common.is_empty() && old.is_none() && secrets_in_sets(sets).next().is_none() {
             continue;
         }
-        let limits = Vec::from_iter(with_primaries(&facts, &constraints, at).into_iter().map(|it| {
-            let around = Vec::from_iter(facts.ancestors(it).chain([it]));
-            Vec::from_iter(constraints.locations.iter().filter(|it| it.role.is_none() && around.contains(&it.resource)))
-        }));
-        let runs_guest = cib.config.guests().any(|(_, it)| it == name);
-        for &(node, place) in remote.iter().filter(|(node, _)| !runs_guest || node.guest_of.is_none()) {
-            if limits.iter().all(|it| allow_node(it, place, facts.options.symmetric_cluster)) {
-                let params = [None, old].map(|old| operation::parameters_of(&facts, at, Some(place), old));
-                let names = secrets_named(params.iter().flat_map(|it| it.iter()).map(|(_, value)| value))
-                    .chain(common.iter().cloned());
-                allowed.entry(node.name.clone()).or_default().extend(names);
-            }
+        for (node, place) in find_hosts(cib, &facts, &constraints, name.as_str()) {
+            let params = [None, old].map(|old| operation::parameters_of(&facts, at, Some(place), old));
+            let names = secrets_named(params.iter().flat_map(|it| it.iter()).map(|(_, value)| value));
+            allowed.entry(node.clone()).or_default().extend(names.chain(common.iter().cloned()));
         }
     }
-    allowed
+    SecretAccess { constraints: Some(constraints), allowed, ..input }
 }
 
 /// Returns a primitive, and the primitives that must run on its node.

@@ -5,6 +5,7 @@ use api::risk::{Risk, RiskKind};
 use api::summary::ResourceSummary;
 use cib::{Activity, Cib};
 use config::{NodeId, ResourceId};
+use resource_agents::single_line;
 use serde::de::DeserializeOwned;
 
 /// Returns the values of the attributes with this prefix, for the instances that run.
@@ -37,6 +38,6 @@ pub(super) fn add_replication(cib: &Cib, rows: &mut [ResourceSummary]) {
 pub(super) fn replication_risks(cib: &Cib) -> impl Iterator<Item = Risk> {
     reports::<Replication>(cib, REPLICATION).filter_map(|(resource, node, report)| {
         let subject = format!("{resource} on {node}");
-        Some(Risk::new(RiskKind::Replication, &subject, format!("{subject} {}", report.problem?)))
+        Some(Risk::new(RiskKind::Replication, &subject, format!("{subject} {}", single_line(&report.problem?))))
     })
 }

@@ -31,6 +31,9 @@ const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(333);
 /// Delay of a timer that shows that this thread was not running.
 const OWN_DELAY: Duration = Duration::from_millis(100);
 
+/// Number of queued messages above which the other side is behind. Each of them can be large.
+const MAX_BACKLOG: usize = 32;
+
 /// End of a connection.
 #[derive(Debug, PartialEq, Eq)]
 pub enum ConnectionEnd {
@@ -119,7 +122,12 @@ pub async fn run<T: Serialize, R: DeserializeOwned, F: Future<Output = ()>>(
         }
     };
     let write = async {
+        let mut behind_since = None;
         loop {
+            behind_since = (outbox.len() > MAX_BACKLOG).then(|| behind_since.unwrap_or_else(Instant::now));
+            if behind_since.is_some_and(|it| it.elapsed() > 2 * limit()) {
+                return ConnectionEnd::Closed("the other side reads too slowly".to_owned());
+            }
             let written = tokio::select! {
                 message = outbox.recv() => match message {
                     Some(message) => wait_for_peer(limit(), send(&mut writer, &message)).await,
@@ -160,6 +168,26 @@ mod tests {
         };
         let (received, ()) = tokio::join!(biased; receive::<u32>(&mut one, || 5 * OWN_DELAY, MAX_GREETING), late);
         assert_eq!(received, Ok(7));
+    }
+
+    #[tokio::test]
+    async fn a_peer_that_reads_slowly_cannot_fill_the_memory() {
+        let (one, mut other) = tokio::io::duplex(64);
+        let (outbox, mut queue) = mpsc::unbounded_channel();
+        let limit = || Duration::from_millis(500);
+        let peer = async {
+            for _ in 0..150 {
+                (0..10).for_each(|_| outbox.send("x".repeat(100)).unwrap());
+                other.write_u32(0).await.unwrap();
+                receive::<String>(&mut other, limit, MAX_GREETING).await.unwrap();
+                sleep(Duration::from_millis(20)).await;
+            }
+        };
+        tokio::select! {
+            biased;
+            _ = run(one, &mut queue, limit, MAX_GREETING, |_: u32| async {}) => {}
+            () = peer => panic!("the queue still grows"),
+        }
     }
 
     #[tokio::test]

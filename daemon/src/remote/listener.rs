@@ -27,7 +27,7 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Minimum time between two log lines about refused connections.
 const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Pause after a report of a remote node, so that one node cannot fill the ring.
+/// Pause after each KiB of a remote node's report, so that one node cannot fill the ring.
 const REPORT_PAUSE: Duration = Duration::from_millis(1);
 
 /// Minimum pause after a request of a remote node's client. Its reply may be large, and waits in memory.
@@ -296,13 +296,17 @@ async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), S
     };
     let pass_on = async |mut queue: mpsc::Receiver<FromRemote>, to: mpsc::UnboundedSender<ConnectionEvent>| {
         while let Some(message) = queue.recv().await {
-            let (is_request, began) =
-                (matches!(message, FromRemote::Request { .. } | FromRemote::Keys(_)), Instant::now());
+            let kib = match &message {
+                FromRemote::Request { .. } | FromRemote::Keys(_) => None,
+                FromRemote::Report(it) => u32::try_from(api::query::encoded_size(it) / 1024 + 1).ok(),
+                _ => Some(1),
+            };
+            let began = Instant::now();
             let (sender, handled) = oneshot::channel();
             let _ = to.send(ConnectionEvent(node.clone(), number, Change::Received(Box::new(message), sender)));
             let _ = handled.await;
             // Requests of one node get at most half of this member's time.
-            sleep(if is_request { began.elapsed().max(REQUEST_PAUSE) } else { REPORT_PAUSE }).await;
+            sleep(kib.map_or(began.elapsed().max(REQUEST_PAUSE), |it| it * REPORT_PAUSE)).await;
         }
     };
     let [(leases, lease_queue), (others, queue)] = [(); 2].map(|()| mpsc::channel(READ_AHEAD));

@@ -227,7 +227,7 @@ fn attribute_request(line: AttributeLine, instance: Option<String>) -> Result<At
 
 fn run_request(wanted: &AttributeRequest) -> Result<Reply, Reply> {
     let mut client = connect()?;
-    let (node, transient, lasting) = match send_request(&mut client, &ControlRequest::Attributes)? {
+    let (node, transient, lasting) = match send_request(&mut client, &super::attributes_request())? {
         ControlResponse::Attributes { node, mut transient, lasting, private } => {
             // Only `attrd_updater` reads private attributes.
             if matches!(wanted.shown, QueryOutput::Host { .. }) {

@@ -49,7 +49,7 @@ pub(super) fn run(arguments: Vec<String>) -> Result<Reply, Reply> {
 /// Builds the CIB elements that `path` can match.
 fn request_document(client: &mut Client, path: Option<&Path>) -> Result<Element, Reply> {
     let (_, nodes) = nodes(client)?;
-    let (transient, lasting) = match send_request(client, &ControlRequest::Attributes)? {
+    let (transient, lasting) = match send_request(client, &super::attributes_request())? {
         ControlResponse::Attributes { transient, lasting, .. } => (transient, lasting),
         other => return Err(unexpected_reply(&other)),
     };

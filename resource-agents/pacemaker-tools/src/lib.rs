@@ -170,6 +170,13 @@ fn own_node() -> Option<String> {
     std::env::var("OCF_RESKEY_CRM_meta_on_node").ok().filter(|name| !name.is_empty())
 }
 
+/// Returns the request for the attributes that the calling agent may rely on.
+fn attributes_request() -> ControlRequest {
+    ControlRequest::Attributes {
+        service: std::env::var("OCF_RESOURCE_INSTANCE").ok().and_then(|it| it.try_into().ok()),
+    }
+}
+
 fn connect() -> Result<Client, Reply> {
     refusal::end_validation();
     DaemonOptions::default().connect(&Output::new()).map_err(|failure| connection_error(&failure))

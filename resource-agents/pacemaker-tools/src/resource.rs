@@ -233,7 +233,7 @@ fn configured_meta(situation: &Situation, resource: &ResourceId, name: &str) -> 
 /// Reads or changes the utilization of a resource. Values set at runtime override the cluster file.
 fn run_utilization(client: &mut Client, line: &Line, resource: ResourceId) -> Result<Reply, Reply> {
     if let Some(name) = &line.get_parameter {
-        let noted = match send_request(client, &ControlRequest::Attributes)? {
+        let noted = match send_request(client, &ControlRequest::Attributes { service: None })? {
             ControlResponse::Attributes { lasting, .. } => lasting.resource_utilization,
             other => return Err(unexpected_reply(&other)),
         };

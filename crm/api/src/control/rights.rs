@@ -106,7 +106,7 @@ impl ControlRequest {
             | ControlRequest::Preview { .. }
             | ControlRequest::Revocations
             | ControlRequest::Keys
-            | ControlRequest::Attributes
+            | ControlRequest::Attributes { .. }
             | ControlRequest::Nodes
             | ControlRequest::Operations { .. }
             | ControlRequest::WaitIdle { .. }
@@ -150,35 +150,33 @@ impl ControlRequest {
 
 impl ControlRequest {
     /// Returns `true` if programs on this remote node may send the request: they can read the status, request the
-    /// permission to reboot, and set the attributes of their own node. Rules rely on the attributes in the cluster
-    /// file, and on built-in ones such as `#uname`, so these stay as they are.
-    pub fn is_allowed_for_remote(&self, remote: &config::Node) -> bool {
-        let may_set = |node: &NodeId, name: &str| {
-            let is_built_in = name.starts_with('#') && !name.starts_with("#health");
-            *node == remote.name && !is_built_in && !remote.attributes.contains_key(name)
-        };
+    /// permission to reboot, and set the attributes of their own node that `may_set` accepts.
+    pub fn is_allowed_for_remote(&self, remote: &NodeId, may_set: impl Fn(&Attribute) -> bool) -> bool {
         match self {
             ControlRequest::Status
             | ControlRequest::Health { .. }
             | ControlRequest::Quorum
             | ControlRequest::Fencing
-            | ControlRequest::Attributes
+            | ControlRequest::Attributes { .. }
             | ControlRequest::Nodes
             | ControlRequest::Operations { .. }
             | ControlRequest::WaitIdle { .. }
             | ControlRequest::Reboot { action: RebootAction::Permit }
             | ControlRequest::Events(_) => true,
-            ControlRequest::SetAttribute { attribute: Attribute { subject, name, .. } } => matches!(
-                subject,
-                AttributeTarget::Transient { node } | AttributeTarget::Node { node } if may_set(node, name)
+            ControlRequest::SetAttribute { attribute } => matches!(
+                &attribute.subject,
+                AttributeTarget::Transient { node } | AttributeTarget::Node { node } if node == remote && may_set(attribute)
             ),
-            ControlRequest::SetPrivateAttribute { node, name, .. }
-            | ControlRequest::SetDampenedAttribute { node, name, .. } => may_set(node, name),
+            ControlRequest::SetPrivateAttribute { node, name, value }
+            | ControlRequest::SetDampenedAttribute { node, name, value, .. } => {
+                let subject = AttributeTarget::Transient { node: node.clone() };
+                node == remote && may_set(&Attribute { subject, name: name.clone(), value: value.clone() })
+            }
             // The member checks that the resource is not hidden from this node.
             ControlRequest::Query { query: Query::Log(log), .. } => log.resource.is_some(),
             // It may leave at any time.
             ControlRequest::DryRun { of } => {
-                matches!(&**of, ControlRequest::Leave { nodes, .. } if nodes.iter().eq([&remote.name]))
+                matches!(&**of, ControlRequest::Leave { nodes, .. } if nodes.iter().eq([remote]))
             }
             _ => false,
         }
@@ -243,18 +241,6 @@ mod tests {
         let (name, value) = ("api-token".to_owned(), Some("hunter2".to_owned()));
         let event = Attribute { subject: AttributeTarget::Node { node }, name, value }.to_string();
         assert_eq!(event, "alpha: api-token has a new value");
-    }
-
-    #[test]
-    fn a_remote_node_cannot_change_the_attributes_that_rules_rely_on() {
-        let file = "cluster.name = \"t\"\nnodes.a.addresses = [\"a\"]\n[nodes.far]\naddresses = [\"f\"]\n\
-                    role = \"remote\"\nattributes.zone = \"dmz\"\n";
-        let far = &config::parse(file).config.unwrap().nodes[&NodeId::new("far").unwrap()];
-        for (name, is_allowed) in [("master-db", true), ("#health-cpu", true), ("zone", false), ("#uname", false)] {
-            let request =
-                ControlRequest::SetPrivateAttribute { node: far.name.clone(), name: name.to_owned(), value: None };
-            assert_eq!(request.is_allowed_for_remote(far), is_allowed, "{name}");
-        }
     }
 
     #[test]

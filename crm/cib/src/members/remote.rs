@@ -572,6 +572,16 @@ mod tests {
     }
 
     #[test]
+    fn an_inventory_cannot_fill_the_cib() {
+        let mut cib = with_far();
+        for number in 0..500 {
+            let instance = ResourceId::try_from(format!("web:{number}")).unwrap();
+            inventory::add(&mut cib, &node("far"), &instance, None, QUORATE);
+        }
+        assert!(cib.status.nodes[&node("far")].resources.keys().count() < 50);
+    }
+
+    #[test]
     fn a_report_cannot_fill_the_cib() {
         let report = ActionReport { reason: Some("x".repeat(100_000)), ..result(Outcome::Error) };
         let params = [("x".repeat(100_000), String::new())].into();

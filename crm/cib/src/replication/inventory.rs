@@ -49,7 +49,10 @@ pub(crate) fn add(
     let is_renamed = cib.durable.service_names.service_of(&resource) != *service;
     let is_unknown = is_renamed || !cib.definitions.resources.contains_key(resource.base_name());
     let is_full = cib.cluster().unknown_services(node).count() >= MAX_UNKNOWN;
-    if is_unknown && is_full {
+    let limit = cib.definitions.instance_limit(&resource).unwrap_or_default().saturating_add(MAX_UNKNOWN);
+    if is_unknown && is_full
+        || cib.status.nodes.instances(&crate::incident::base_resource(&resource), node).count() > limit
+    {
         return false;
     }
     if is_renamed {

@@ -56,7 +56,7 @@ impl History {
     }
 
     /// Returns `true` if the service runs, is being started, or was not found stopped since it ran.
-    pub(crate) fn may_run(&self) -> bool {
+    pub fn may_run(&self) -> bool {
         let is_recorded = matches!(self.activity(), Activity::Active | Activity::Doubtful) || self.has_just_sent();
         is_recorded || self.is_starting() || self.ran_when_last_known()
     }

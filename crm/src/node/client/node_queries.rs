@@ -6,9 +6,10 @@
 use crate::node::member::Answer;
 use crate::node::peers::remote_nodes::RemoteNodes;
 use crate::node::{Effect, Member};
+use crate::planning::remote_hosts;
 use crate::query::{QueryId, QueryMessage, QueryTask};
 use crate::remote::ToRemote;
-use crate::shell::ClientId;
+use crate::shell::{ClientId, Moment};
 use api::RefusedChange;
 use api::control::{ControlResponse, Refusal};
 use api::query::{LogQuery, QUERY_TIMEOUT, Query, QueryReply, encoded_size};
@@ -53,7 +54,7 @@ impl NodeQueries {
     pub(crate) fn request(
         &mut self,
         cib: &Cib,
-        now: Instant,
+        Moment { at: now, wall_ms }: Moment,
         client: ClientId,
         remote: Option<&NodeId>,
         node: NodeId,
@@ -75,9 +76,10 @@ impl NodeQueries {
             }
             let mut parts =
                 job.map(|job| &job.with).into_iter().chain([name]).flat_map(|it| cib.definitions.primitives(it));
-            if let Some(remote) = remote.filter(|node| parts.any(|it| !cib.definitions.is_probed(&it, node))) {
+            if let Some(remote) = remote.filter(|node| parts.any(|it| !remote_hosts(cib, wall_ms, &it).contains(node)))
+            {
                 let message =
-                    format!("the remote node {remote} may not read the log of {name}, which is not probed there");
+                    format!("the remote node {remote} may not read the log of {name}, which may not run there");
                 return Err(RefusedChange::new(
                     Refusal::Forbidden,
                     message,
@@ -201,7 +203,7 @@ fn log_source(cib: &Cib, node: &NodeId, name: &ResourceId) -> LogSource {
     for part in cib.definitions.primitives(name) {
         let known = cib.status.nodes.get(node).into_iter().flat_map(|status| &status.resources).map(|(id, _)| id);
         let instances = Vec::from_iter(known.filter(|id| **id == part || id.base_name() == part.as_str()));
-        let is_hidden = cib.config.is_remote(node) && instances.is_empty() && !cib.definitions.is_probed(&part, node);
+        let is_hidden = cib.config.is_remote(node) && instances.is_empty();
         let Some(agent) = cib.definitions.resources.get(part.base_name()).filter(|_| !is_hidden) else { continue };
         for instance in instances.into_iter().chain([&part]) {
             source.add_service(&cib.durable.service_names.service_of(instance), agent);

@@ -2,10 +2,12 @@
 
 use crate::node::Member;
 use crate::node::member::clients::unsynced_refusal;
+use crate::planning::remote_hosts;
 use crate::shell::Moment;
 use api::RefusedChange;
 use api::control::{ControlResponse, NodeReport, QuorumSetting, Refusal};
 use config::{NodeId, NodeMode, ResourceId};
+use std::cell::LazyCell;
 
 /// Returns the present input of the scheduler as JSON.
 pub(crate) fn situation_response(member: &Member, now: Moment) -> Result<ControlResponse, RefusedChange> {
@@ -49,20 +51,28 @@ pub(crate) fn fencing_response(member: &Member) -> ControlResponse {
     }
 }
 
-pub(crate) fn attributes_response(member: &Member) -> ControlResponse {
+/// Returns the attributes for a client on the node `own`, which may be the agent of a `service`.
+pub(crate) fn attributes_response(
+    member: &Member,
+    now: Moment,
+    own: &NodeId,
+    service: Option<ResourceId>,
+) -> ControlResponse {
     let cib = member.cib();
-    let transient = cib.status.nodes.iter().map(|(name, node)| (name.clone(), node.attributes.clone()));
+    let resource = service.map(|it| cib.durable.service_names.resource_of(&it));
+    let hosts = LazyCell::new(|| resource.as_ref().map(|it| remote_hosts(cib, now.wall_ms, it)));
+    let is_shown =
+        |node: &NodeId| node == own || !cib.config.is_remote(node) || hosts.as_ref().is_none_or(|it| it.contains(node));
+    let shown = || cib.status.nodes.iter().filter(|(node, _)| is_shown(node));
+    let mut lasting = cib.durable.attributes.clone();
+    lasting.nodes.retain(|node, _| is_shown(node));
     let mut private = member.controller.private_attributes();
-    for (node, status) in cib.status.nodes.iter().filter(|(_, status)| !status.dampened.is_empty()) {
+    for (node, status) in shown().filter(|(_, status)| !status.dampened.is_empty()) {
         let waiting = status.dampened.iter().map(|(name, it)| (name.clone(), it.value.clone().unwrap_or_default()));
         private.entry(node.clone()).or_default().extend(waiting);
     }
-    ControlResponse::Attributes {
-        node: member.me.clone(),
-        transient: transient.collect(),
-        lasting: cib.durable.attributes.clone(),
-        private,
-    }
+    let transient = shown().map(|(name, node)| (name.clone(), node.attributes.clone())).collect();
+    ControlResponse::Attributes { node: member.me.clone(), transient, lasting, private }
 }
 
 pub(crate) fn nodes_response(member: &Member) -> Result<ControlResponse, RefusedChange> {

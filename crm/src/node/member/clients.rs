@@ -79,6 +79,7 @@ impl Clients {
 
 /// Adds a client that waits for an idle cluster.
 pub(crate) fn wait_idle(member: &mut Member, now: Moment, client: ClientId, timeout_ms: u64) -> Answer {
+    member.clients.idle.retain(|(waiting, _)| *waiting != client);
     if member.clients.idle.len() >= MAX_WAITERS {
         return Err(RefusedChange::new(Refusal::Unavailable, "too many clients wait for an idle cluster", None));
     }

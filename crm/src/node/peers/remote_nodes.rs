@@ -6,11 +6,12 @@ use crate::host_check::CheckStep;
 use crate::message::RestartStep;
 use crate::node::fence::daemon_grace::RETURN_TIMEOUT;
 use crate::node::{Effect, Input, Member, RemoteEvent};
-use crate::planning::{secret_access, unmanaged_at};
+use crate::planning::{remote_hosts, secret_access, unmanaged_at};
 use crate::remote::{FromRemote, RemoteCommand, RemoteRun, ToRemote, ViewNotice, silence_limit};
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::image::{ImageNames, image_names};
+use api::replication::{REPLICATION, REPLICATION_LAG};
 use api::{Attribute, AttributeTarget, HostReport};
 use cib::{ChangeNews, Cib, CibChange, RemoteChange, RemoteSession};
 use config::{AgentRef, Config, Job, NodeId, ResourceId, SecretId, SecretValues, Service};
@@ -125,6 +126,32 @@ fn is_address_retry(cib: &Cib, from: &NodeId, request: &ControlRequest) -> bool 
         && !cib.definitions.possibly_unmanaged().contains(resource)
 }
 
+/// Returns `true` if a remote node may change this attribute of its own.
+fn may_set(cib: &Cib, wall_ms: u64, node: &NodeId, attribute: &Attribute) -> bool {
+    let Attribute { name, value, .. } = attribute;
+    let service = ["master-", REPLICATION, REPLICATION_LAG].iter().find_map(|it| name.strip_prefix(it));
+    let resource = service.and_then(|it| ResourceId::try_from(it.to_owned()).ok());
+    let resource = resource.map(|it| cib.durable.service_names.resource_of(&it));
+    let resource = resource.filter(|it| cib.definitions.resources.contains_key(it.base_name()));
+    // Agents put texts into shell commands. Only reports on replication are JSON.
+    let is_plain = |text: &String| {
+        text.len() <= 512 && text.chars().all(|it| it.is_ascii_alphanumeric() || " #%+,-./:=@_".contains(it))
+    };
+    // An agent also sets attributes while it probes or stops a service that is banned.
+    let is_busy = |it: &ResourceId| cib.history(node, it).is_some_and(|it| it.may_run() || !it.pending.is_empty());
+    let mut permanent = cib.config.nodes.values().map(|it| &it.attributes).chain(cib.durable.attributes.nodes.values());
+    let is_own = match &resource {
+        Some(it) => value.is_none() || is_busy(it) || remote_hosts(cib, wall_ms, it).contains(node),
+        None if name.starts_with('#') => name.starts_with("#health"),
+        // Rules rely on permanent values, such as the zone of a node. Temporary ones are measurements.
+        None if service.is_some() || !cib.definitions.reads_attribute(name) => true,
+        None => !attribute.is_durable() && !permanent.any(|it| it.contains_key(name)),
+    };
+    is_own
+        && cib.config.nodes.get(node).is_some_and(|it| !it.attributes.contains_key(name))
+        && (resource.is_some() && !name.starts_with("master-") || value.iter().chain([name]).all(is_plain))
+}
+
 impl RemoteNodes {
     /// Returns the remote node of a client; `None` for a local client.
     pub(crate) fn node_of(&self, client: ClientId) -> Option<&NodeId> {
@@ -165,7 +192,8 @@ impl RemoteNodes {
         let is_routine = |message: &FromRemote| matches!(message, FromRemote::Renew(_) | FromRemote::Report(_));
         member.moved |= !matches!(&event, RemoteEvent::Received(message) if is_routine(message));
         match event {
-            RemoteEvent::Connected(session) => {
+            RemoteEvent::Connected(mut session) => {
+                session.release.name = resource_agents::single_line(&session.release.name);
                 let link = RemoteLink {
                     session,
                     lost_at: None,
@@ -204,7 +232,7 @@ impl RemoteNodes {
                     Vec::new()
                 }
                 FromRemote::Request { client, request } => {
-                    self.on_request(member, node, client, *request).into_iter().collect()
+                    self.on_request(member, now, node, client, *request).into_iter().collect()
                 }
                 FromRemote::Renew(number) => {
                     if self.links.get(&node).is_some_and(|link| link.may_keep_running(member, &node)) {
@@ -247,8 +275,15 @@ impl RemoteNodes {
     }
 
     /// Returns the request as one of a local client, unless it is refused.
-    fn on_request(&mut self, member: &mut Member, node: NodeId, number: u64, request: ControlRequest) -> Option<Input> {
-        if let Some((kind, message)) = self.refuse_request(member, &node, number, &request) {
+    fn on_request(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        node: NodeId,
+        number: u64,
+        request: ControlRequest,
+    ) -> Option<Input> {
+        if let Some((kind, message)) = self.refuse_request(member, now, &node, number, &request) {
             let hint = Some("run the command on a member of the cluster".to_owned());
             let response = Box::new(ControlResponse::Refused { kind, message, hint });
             self.send(member, &node, ToRemote::Reply { client: number, response });
@@ -277,15 +312,17 @@ impl RemoteNodes {
     fn refuse_request(
         &self,
         member: &Member,
+        now: Moment,
         node: &NodeId,
         client: u64,
         request: &ControlRequest,
     ) -> Option<(Refusal, String)> {
-        let is_allowed = member.cib().config.nodes.get(node).is_some_and(|it| request.is_allowed_for_remote(it));
+        let is_allowed = request.is_allowed_for_remote(node, |it| may_set(member.cib(), now.wall_ms, node, it));
         if !is_allowed && !is_address_retry(member.cib(), node, request) {
             let message = format!(
                 "the remote node {node} may only read the status and logs of resources, request the permission to \
-                 reboot, and set its own attributes unless the cluster defines them"
+                 reboot, and set its own attributes to plain text, except those of banned resources and permanent \
+                 ones that the cluster relies on"
             );
             return Some((Refusal::Forbidden, message));
         }

@@ -16,7 +16,9 @@ fn set_private(cluster: &mut Cluster, name: &str, of: &str, value: Option<&str>)
 
 /// Returns the private attribute of each node, as known to `name`.
 fn known_to(cluster: &mut Cluster, name: &str) -> Vec<(String, String)> {
-    let ControlResponse::Attributes { private, transient, .. } = cluster.ask(name, ControlRequest::Attributes) else {
+    let ControlResponse::Attributes { private, transient, .. } =
+        cluster.ask(name, ControlRequest::Attributes { service: None })
+    else {
         panic!("no attributes")
     };
     assert!(transient.values().all(|notes| !notes.contains_key("lsn")), "{transient:?}");

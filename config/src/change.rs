@@ -117,8 +117,9 @@ fn diff_fields(
 fn is_secret_value(field: &str, value: Option<&String>) -> bool {
     // The fields of tables, such as `params.password` and `attributes.api-token`, have names that the file defines.
     // Meta attributes have no prefix, and `token` is a timeout.
-    let name = field.split_once('.').map_or(field, |(_, name)| name);
-    let is_secret = field.starts_with("env.") || is_secret(name) && field != "token";
+    // An operation may precede the name, and a rule or score may follow it.
+    let name = field.split_once("params.").or(field.split_once('.')).map_or(field, |(_, name)| name);
+    let is_secret = field.starts_with("env.") || name.split(' ').any(is_secret) && field != "token";
     is_secret && value.is_some_and(|value| !SecretSource::is_reference(value))
 }
 

@@ -91,7 +91,7 @@ pub use renamed::Renames;
 pub use replica::REPLICA;
 pub use role::Role;
 pub use score::Score;
-pub use secret::{is_masked, is_secret, mask_line, mask_secrets, secrets_in_line, url_secret};
+pub use secret::{is_masked, is_secret, mask_line, mask_own_file, mask_secrets, secrets_in_line, url_secret};
 pub use secret_source::{SecretSource, SourceError};
 pub use stored_secret::{
     MAX_SECRET, SecretUser, SecretValue, SecretValues, is_secret_file, secrets_in_sets, secrets_named,

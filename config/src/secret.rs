@@ -26,6 +26,10 @@ const SECRET_WORDS: [&str; 16] = [
     "hexadecimal_kg",
 ];
 
+/// Bytes that no text contains. They mark the bytes of secrets.
+const TEXT_MARK: u8 = 0xff;
+const NUMBER_MARK: u8 = 0xfe;
+
 /// Endings of names of parameters that refer to the location of a secret and are not secret themselves.
 const LOCATION_SUFFIXES: [&str; 4] = ["script", "file", "path", "dir"];
 
@@ -125,9 +129,24 @@ fn url_password(url: &str) -> Option<&str> {
 /// Returns a value with `***` instead of the secrets that [`secrets_in_line`] finds.
 #[must_use]
 pub fn mask_line(text: &str) -> String {
-    // Each replacement of an asterisk or of nothing would multiply the length.
-    let secrets = secrets_in_line(text).into_iter().filter(|secret| secret.contains(|c| c != '*'));
-    secrets.fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
+    let mut marked = text.as_bytes().to_vec();
+    // All are found in the original text: a replacement within another secret would reveal the rest of that one.
+    for secret in secrets_in_line(text).into_iter().filter(|secret| secret.contains(|c| c != '*')) {
+        let places = text.match_indices(secret).map(|(at, _)| at).chain([range_of(text, secret).start]);
+        places.for_each(|at| marked[at..at + secret.len()].fill(TEXT_MARK));
+    }
+    replace_marks(&marked)
+}
+
+/// Replaces each run of marks by a mask that does not show its length.
+fn replace_marks(marked: &[u8]) -> String {
+    let runs = marked.chunk_by(|one, next| one == next).flat_map(|run| match run[0] {
+        TEXT_MARK => b"***",
+        // A masked number becomes a string, so that the file stays valid.
+        NUMBER_MARK => b"\"***\"".as_slice(),
+        _ => run,
+    });
+    String::from_utf8_lossy(&Vec::from_iter(runs.copied())).into_owned()
 }
 
 /// Returns the part of a URL after the host. In the address of a webhook, it is as secret as a password.
@@ -137,23 +156,31 @@ pub fn url_secret(url: &str) -> Option<&str> {
     Some(path).filter(|path| !path.is_empty())
 }
 
-/// Returns a cluster file with each byte of a secret replaced by `*`, which keeps all positions. The text is not
-/// parsed, so it may contain errors.
+/// Returns a cluster file with `***` instead of each line of a secret. The text may contain errors.
 #[must_use]
 pub fn mask_secrets(text: &str) -> String {
-    let mut masked = text.as_bytes().to_vec();
+    replace_marks(&mark_secrets(text))
+}
+
+/// Like [`mask_secrets`], but keeps all positions, and thus shows lengths. Only for a file that the user can read.
+#[must_use]
+pub fn mask_own_file(text: &str) -> String {
+    replace_marks(&Vec::from_iter(mark_secrets(text).into_iter().map(|it| if it >= NUMBER_MARK { b'*' } else { it })))
+}
+
+fn mark_secrets(text: &str) -> Vec<u8> {
+    let mut marked = text.as_bytes().to_vec();
     let mut secrets = secrets_in_file(text);
     for comment in text.lines().filter(|line| line.trim_start().starts_with('#')) {
         let (mut found, start) = (Vec::new(), range_of(text, comment).start);
         find_in_broken_file(comment, &mut found);
         secrets.texts.extend(found.into_iter().map(|it| start + it.start..start + it.end));
     }
-    for secret in secrets.texts.iter().chain(&secrets.numbers) {
-        masked[secret.clone()].iter_mut().filter(|byte| **byte != b'\n').for_each(|byte| *byte = b'*');
+    for secret in secrets.texts {
+        marked[secret].iter_mut().filter(|byte| **byte != b'\n').for_each(|byte| *byte = TEXT_MARK);
     }
-    // A masked number becomes a string, so that the file stays valid.
-    secrets.numbers.iter().for_each(|number| (masked[number.start], masked[number.end - 1]) = (b'"', b'"'));
-    String::from_utf8(masked).expect("every byte of a whole character is replaced by an ASCII character")
+    secrets.numbers.into_iter().for_each(|number| marked[number].fill(NUMBER_MARK));
+    marked
 }
 
 /// Returns `true` if a cluster file is masked. Applying it would replace the passwords by asterisks.
@@ -170,7 +197,6 @@ pub fn is_masked(text: &str) -> bool {
 #[derive(Default)]
 struct Secrets {
     texts: Vec<Range<usize>>,
-    /// Numbers of three or more characters.
     numbers: Vec<Range<usize>>,
 }
 
@@ -208,9 +234,7 @@ fn find_in_value(text: &str, path: &[&str], value: &Spanned<DeValue<'_>>, secret
                 secrets.texts.extend(path.into_iter().chain(secrets_in_line(shown)).map(|part| range_of(text, part)));
             }
         }
-        DeValue::Integer(_) | DeValue::Float(_) if (is_secret || is_env) && value.span().len() > 2 => {
-            secrets.numbers.push(value.span());
-        }
+        DeValue::Integer(_) | DeValue::Float(_) if is_secret || is_env => secrets.numbers.push(value.span()),
         _ => {}
     }
 }
@@ -274,7 +298,7 @@ fn value_range(text: &str, start: usize) -> Range<usize> {
 
 #[cfg(test)]
 mod tests {
-    use super::{is_masked, is_secret, mask_secrets, secrets_in_line};
+    use super::{is_masked, is_secret, mask_line, mask_own_file, mask_secrets, secrets_in_line};
 
     #[test]
     fn secrets_are_found_in_command_lines() {
@@ -300,40 +324,49 @@ mod tests {
     }
 
     #[test]
-    fn a_file_is_shown_without_secrets_and_with_everything_in_its_place() {
+    fn a_file_is_shown_without_secrets_and_their_lengths() {
         for (text, shown) in [
             (
                 "params = { ip = \"a\", password = \"h\\\"ü2\", x = 1 }",
-                "params = { ip = \"a\", password = \"******\", x = 1 }",
+                "params = { ip = \"a\", password = \"***\", x = 1 }",
             ),
-            ("params.password = 'it'\nip = \"b\"", "params.password = '**'\nip = \"b\""),
-            ("\"api-key\"=1234\nip = 5", "\"api-key\"=\"**\"\nip = 5"),
-            (r#"run = "PGPASSWORD=\"pw\" psql""#, r#"run = "PGPASSWORD=\"**\" psql""#),
-            ("password = '${command:curl -u me:pw x}'", "password = '${command:curl -u me:** x}'"),
-            ("recipients = ['https://chat.example?key=a']", "recipients = ['https://chat.example?*****']"),
+            ("params.password = 'it'\nip = \"b\"", "params.password = '***'\nip = \"b\""),
+            ("\"api-key\"=1234\nip = 5", "\"api-key\"=\"***\"\nip = 5"),
+            (r#"run = "PGPASSWORD=\"pw\" psql""#, r#"run = "PGPASSWORD=\"***\" psql""#),
+            ("password = '${command:curl -u me:pw x}'", "password = '${command:curl -u me:*** x}'"),
+            ("recipients = ['https://chat.example?key=a']", "recipients = ['https://chat.example?***']"),
             ("[cluster]\ntoken = \"soon\"", "[cluster]\ntoken = \"soon\""),
-            ("passwd = \"not closed\nip = \"b\"", "passwd = \"**********\nip = \"b\""),
-            ("token = \"\"\"a\nb=\"c\"\"\"\"\nip = 1", "token = \"\"\"*\n****\"\"\"\"\nip = 1"),
+            ("passwd = \"not closed\nip = \"b\"", "passwd = \"***\nip = \"b\""),
+            ("token = \"\"\"a\nb=\"c\"\"\"\"\nip = 1", "token = \"\"\"***\n***\"\"\"\"\nip = 1"),
             ("ü = 1\npassword_script = \"/bin/x\"", "ü = 1\npassword_script = \"/bin/x\""),
             ("password = \"${file:/etc/bmc}\"", "password = \"${file:/etc/bmc}\""),
             ("password =", "password ="),
             (
                 "[alerts.a]\nenv = { A = \"x}=\", 'b' = 'yz', N = 5 }\nrun = \"b\"",
-                "[alerts.a]\nenv = { A = \"***\", 'b' = '**', N = 5 }\nrun = \"b\"",
+                "[alerts.a]\nenv = { A = \"***\", 'b' = '***', N = \"***\" }\nrun = \"b\"",
             ),
-            ("[resources]\nenv.env.A = \"xy\"\nenv.run = 'z'", "[resources]\nenv.env.A = \"**\"\nenv.run = 'z'"),
-            ("[resources.a.env]\nA = 'x'\n[nodes.a]\nb = 'c'", "[resources.a.env]\nA = '*'\n[nodes.a]\nb = 'c'"),
-            ("[broken\n[resources.a.env]\nA = 'x'\n[b]\nc = 'd'", "[broken\n[resources.a.env]\nA = '*'\n[b]\nc = 'd'"),
-            ("url = \"http://me:pw@proxy/\"", "url = \"http://me:**@proxy/\""),
-            ("run = 'curl -u me:pw -H \"Cookie: ab\" x'", "run = 'curl -u me:** -H \"Cookie: **\" x'"),
+            ("[resources]\nenv.env.A = \"xy\"\nenv.run = 'z'", "[resources]\nenv.env.A = \"***\"\nenv.run = 'z'"),
+            ("[resources.a.env]\nA = 'x'\n[nodes.a]\nb = 'c'", "[resources.a.env]\nA = '***'\n[nodes.a]\nb = 'c'"),
+            (
+                "[broken\n[resources.a.env]\nA = 'x'\n[b]\nc = 'd'",
+                "[broken\n[resources.a.env]\nA = '***'\n[b]\nc = 'd'",
+            ),
+            ("url = \"http://me:pw@proxy/\"", "url = \"http://me:***@proxy/\""),
+            ("run = 'curl -u me:pw -H \"Cookie: ab\" x'", "run = 'curl -u me:*** -H \"Cookie: ***\" x'"),
             (
                 "recipients = [\"https://me:pw@chat.example/hooks/a1\", \"ada\"]\non = []",
-                "recipients = [\"https://me:**@chat.example/********\", \"ada\"]\non = []",
+                "recipients = [\"https://me:***@chat.example/***\", \"ada\"]\non = []",
             ),
         ] {
             assert_eq!(mask_secrets(text), shown);
+            assert_eq!(mask_own_file(text).len(), text.len());
             assert_eq!((is_masked(text), is_masked(shown)), (false, text != shown), "{text}");
         }
+    }
+
+    #[test]
+    fn a_chosen_secret_reveals_no_part_of_another_one() {
+        assert_eq!(mask_line("GET /?token=2 db://app:hunter2x@db"), "GET /?token=*** db://app:***@db");
     }
 
     #[test]

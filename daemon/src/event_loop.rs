@@ -42,7 +42,7 @@ use fencing::sbd::MessageType;
 use membership::{Incarnation, RingId};
 use membership_io::{RingEvent, RingThreadStatus};
 use std::collections::BTreeSet;
-use std::sync::{Arc, Once};
+use std::sync::Once;
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 
@@ -85,8 +85,6 @@ struct EventLoop {
     disks: SbdDisks,
     remote: RemoteConnections,
     guests: GuestCredentials,
-    /// Secrets that invocations get.
-    secrets: Arc<config::SecretValues>,
     /// Channel for heartbeats from the ring thread.
     pulse: mpsc::UnboundedSender<Option<RingId>>,
     /// Set if the status line for the service manager may have changed.
@@ -158,11 +156,10 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         turn: 0,
     };
     let events = EventStore::start(&local.state_directory)?;
-    let queries = Queries::start(local, host.audit.clone(), Some(events.reader()))?;
+    let queries = Queries::start(local, host.audit.clone(), host.services.options(), Some(events.reader()))?;
     let mut daemon = EventLoop {
         remote: RemoteConnections::new(local, &node, keys.identity.clone(), remote_sender, lease_sender),
         guests: GuestCredentials::new(local),
-        secrets: Arc::default(),
         node,
         ring: RingDriver::new(ring),
         scheduler: SchedulerThreads::start(&answers_sender)?,
@@ -482,10 +479,7 @@ impl EventLoop {
 
     /// Runs one action. Returns `Some` if the node stops.
     fn run_effect(&mut self, effect: Effect) -> Result<Option<RunEnd>> {
-        if !Arc::ptr_eq(&self.secrets, &self.node.cib().durable.secrets) {
-            self.secrets = Arc::clone(&self.node.cib().durable.secrets);
-            self.host.secrets.replace(&self.secrets);
-        }
+        self.host.secrets.replace(&self.node.cib().durable.secrets, &self.node.cib().config);
         match effect {
             Effect::Multicast(message) => self.ring.multicast(message),
             Effect::Reserve(config) => self.ring.reserve(&config, self.node.cib().durable.protocol),

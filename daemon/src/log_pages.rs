@@ -5,9 +5,11 @@ use anyhow::{Context, Result};
 use api::query::{FOLLOW_TIME, LogEntry, LogPage, LogQuery, PAGE_BYTES, encoded_size};
 use nix::sys::stat::{SFlag, fstat};
 use resource_agents::{CallOutput, LogSource, LogWriter, single_line};
-use resource_agents_io::journal::{self, JournalReader, LogMask, RawEntry, TOO_LONG};
+use resource_agents_io::ServiceOptions;
+use resource_agents_io::journal::{self, JournalReader, LogMask, MAX_LINE, RawEntry, TOO_LONG};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
+use std::mem::take;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout_at};
 
@@ -17,9 +19,8 @@ const GATHER_TIME: Duration = Duration::from_millis(200);
 /// Timeout for reading the secrets.
 const SECRET_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Number of bytes that are read from the end of a file, and the maximum length of an entry in it.
+/// Number of bytes that are read from the end of a file.
 const FILE_BYTES: u64 = 4 * 1024 * 1024;
-const ENTRY_BYTES: usize = 4096;
 
 /// Start of the lines with the output of a call in a file. The name follows.
 const OUTPUT_PREFIX: &str = "output of ";
@@ -35,9 +36,11 @@ pub(crate) async fn write_output(output: &CallOutput) {
     }
 }
 
-/// Reads a page. `prefix` is that of container names.
-pub(crate) async fn read_page(source: &LogSource, query: &LogQuery, prefix: &str) -> Result<LogPage> {
-    let mut reader = Reader::start(source, query, prefix)?;
+/// Reads a page.
+pub(crate) async fn read_page(source: &LogSource, query: &LogQuery, services: &ServiceOptions) -> Result<LogPage> {
+    let mut reader = Reader::start(source, query, services)?;
+    // The client has the entry at its cursor. With a cursor of its own making, this could be the rest of a split line.
+    let mut is_known = query.follow && query.cursor.is_some() && matches!(reader, Reader::Journal(_));
     let (mut page, mut size, mut known_mask) = (LogPage::default(), 0, None);
     let mut end = Instant::now() + FOLLOW_TIME;
     while !page.is_full {
@@ -46,7 +49,8 @@ pub(crate) async fn read_page(source: &LogSource, query: &LogQuery, prefix: &str
             read => read.ok().context("the journal is too slow")?.context("cannot read the log")?,
         };
         let Some(entry) = entry.filter(|it| query.follow || Some(it.wall_ms) >= query.period.since_ms) else { break };
-        if !query.period.contains(entry.wall_ms) || query.cursor.as_ref() == Some(&entry.cursor) {
+        if take(&mut is_known) || !query.period.contains(entry.wall_ms) || query.cursor.as_ref() == Some(&entry.cursor)
+        {
             continue;
         }
         // A node that has never run the service may lack its secrets.
@@ -73,7 +77,7 @@ enum Reader {
 }
 
 impl Reader {
-    fn start(source: &LogSource, query: &LogQuery, prefix: &str) -> Result<Reader> {
+    fn start(source: &LogSource, query: &LogQuery, services: &ServiceOptions) -> Result<Reader> {
         let is_in_file = |it: &LogWriter| matches!(it, LogWriter::Daemon | LogWriter::Calls(_));
         if source.writers.is_empty() {
             return Ok(Reader::Empty);
@@ -91,12 +95,13 @@ impl Reader {
         // With a filter, `--after-cursor` of some releases skips an entry.
         let position = match (&query.cursor, query.follow) {
             (Some(cursor), _) => Some(format!("--cursor={cursor}")),
-            (None, true) => query.period.since_ms.map(|it| format!("--since=@{}", it / 1000)),
+            // One second earlier, for the first part of a split line.
+            (None, true) => query.period.since_ms.map(|it| format!("--since=@{}", it.saturating_sub(1000) / 1000)),
             (None, false) => query.period.until_ms.map(|it| format!("--until=@{}", it / 1000 + 1)),
         };
         let direction = if query.follow { "--follow" } else { "--reverse" };
         let options = Vec::from_iter([direction, "--no-tail"].map(str::to_owned).into_iter().chain(position));
-        Ok(Reader::Journal(JournalReader::start(source, prefix, &options).context("cannot run journalctl")?))
+        Ok(Reader::Journal(JournalReader::start(source, services, &options).context("cannot run journalctl")?))
     }
 
     async fn next_entry(&mut self, source: &LogSource, query: &LogQuery) -> io::Result<Option<RawEntry>> {
@@ -149,6 +154,6 @@ fn parse_line(source: &LogSource, offset: u64, line: &str) -> Option<RawEntry> {
             "WARN" => 4,
             _ => 6,
         },
-        text: if text.len() <= ENTRY_BYTES { text } else { TOO_LONG }.to_owned(),
+        text: if text.len() <= MAX_LINE { text } else { TOO_LONG }.to_owned(),
     })
 }

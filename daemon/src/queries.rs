@@ -12,6 +12,7 @@ use api::incident::missed::IncidentReply;
 use api::query::{Query, QueryReply};
 use crm::query::{AddressedMessage, QueryTask};
 use resource_agents::CallOutput;
+use resource_agents_io::ServiceOptions;
 use std::sync::Arc;
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::spawn_blocking;
@@ -35,13 +36,18 @@ struct Stores {
     decisions: DecisionFiles,
     /// `None` on a remote node.
     events: Option<EventReader>,
-    container_prefix: String,
+    services: ServiceOptions,
     followers: Semaphore,
     readers: Semaphore,
 }
 
 impl Queries {
-    pub(crate) fn start(local: &LocalConfig, audit: AuditStore, events: Option<EventReader>) -> Result<Queries> {
+    pub(crate) fn start(
+        local: &LocalConfig,
+        audit: AuditStore,
+        services: ServiceOptions,
+        events: Option<EventReader>,
+    ) -> Result<Queries> {
         let thread = TaskThread::start("queries", 0).context("cannot start the thread that reads logs")?;
         let (outputs, mut queue) = mpsc::channel(OUTPUT_QUEUE);
         thread.spawn(async move {
@@ -53,7 +59,7 @@ impl Queries {
             audit,
             decisions: DecisionFiles::new(&local.state_directory),
             events,
-            container_prefix: local.container_prefix.clone(),
+            services,
             followers: Semaphore::new(MAX_FOLLOWERS),
             readers: Semaphore::new(MAX_READERS),
         };
@@ -86,7 +92,7 @@ impl Stores {
         let _place = places.try_acquire().ok().context("too many clients query this node")?;
         let it = Arc::clone(&self);
         Ok(match task.query.clone() {
-            Query::Log(query) => QueryReply::Log(read_page(&task.source, &query, &it.container_prefix).await?),
+            Query::Log(query) => QueryReply::Log(read_page(&task.source, &query, &it.services).await?),
             Query::Audit(period) => QueryReply::Audit(spawn_blocking(move || it.audit.read(period)).await??),
             Query::Decisions(period) => QueryReply::Decisions(spawn_blocking(move || it.decisions.list(period)).await?),
             Query::DecisionInput { number, offset, with_secrets } => QueryReply::DecisionInput(

@@ -80,7 +80,7 @@ pub async fn run(
     let mut daemon = RemoteDaemon {
         secrets: RemoteSecretsFile::new(local, state.key.clone()),
         last_known: LastKnownFile::new(&local.control_socket),
-        queries: Queries::start(local, host.audit.clone(), None)?,
+        queries: Queries::start(local, host.audit.clone(), host.services.options(), None)?,
         host,
         node,
         // The disk repeats failed writes. Until then, the daemon starts with the previous members.
@@ -245,7 +245,7 @@ impl RemoteDaemon {
                 RemoteEffect::File(text) => self.store_file(text)?,
                 RemoteEffect::Remember(services) => self.last_known.write(&services)?,
                 RemoteEffect::Secrets(secrets) => {
-                    self.host.secrets.replace(&secrets);
+                    self.host.secrets.replace(&Arc::new(secrets.clone()), &self.config);
                     self.secrets.write(&secrets);
                 }
                 RemoteEffect::Disarm => self.host.watchdog.disarm(),
@@ -277,6 +277,7 @@ impl RemoteDaemon {
         self.durable.revision = self.durable.revision.next();
         self.durable.generation.index += 1;
         self.config = Arc::new(config);
+        self.host.secrets.replace(&Arc::clone(&self.host.secrets.present), &self.config);
         if self.disk.send(self.durable.clone()).is_err() {
             bail!("the disk thread has ended");
         }

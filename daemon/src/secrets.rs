@@ -5,8 +5,9 @@ use crate::local::LocalConfig;
 use anyhow::{Context, Result};
 use api::control::{ControlResponse, Refusal};
 use api::risk::{Risk, RiskKind};
-use config::{NodeId, SecretSource, SecretValue, SecretValues};
-use resource_agents_io::SecretKey;
+use config::{Config, NodeId, SecretId, SecretUser, SecretValue, SecretValues};
+use resource_agents_io::{SecretKey, UsedSecret};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Sender, channel};
 use std::sync::{Arc, Mutex};
@@ -73,12 +74,14 @@ impl HostKey {
     }
 }
 
-/// Secrets that the programs of this host get. Replaced and deleted values are kept for masking, also on the disk:
+/// Secrets that the programs of this host get. The values that resources had are kept for masking, also on the disk:
 /// running services still print them, and the journal has them.
 pub struct ProvidedSecrets {
-    present: SecretValues,
+    pub present: Arc<SecretValues>,
+    config: Option<Arc<Config>>,
+    used: BTreeMap<SecretId, UsedSecret>,
     /// Earlier values, the last one first.
-    earlier: Vec<SecretValue>,
+    earlier: Vec<UsedSecret>,
     writer: Sender<SecretValues>,
 }
 
@@ -87,7 +90,8 @@ impl ProvidedSecrets {
     pub fn start(local: &LocalConfig, key: HostKey) -> Result<ProvidedSecrets> {
         let path = local.state_directory.join("earlier-secrets");
         let stored = fs::read_to_string(&path).ok().and_then(|sealed| key.open(&sealed).ok());
-        let earlier = Vec::from_iter(stored.unwrap_or_default().into_values());
+        let earlier =
+            Vec::from_iter(stored.iter().flatten().filter_map(|(_, it)| serde_json::from_str(it.expose()).ok()));
         resource_agents_io::provide_secrets(&SecretValues::new(), &earlier);
         let (writer, queue) = channel();
         let write = move |values| -> Result<()> {
@@ -99,20 +103,40 @@ impl ProvidedSecrets {
         let warn = |error| tracing::warn!("the next daemon cannot mask the earlier values of secrets: {error:#}");
         let thread = std::thread::Builder::new().name("secrets".to_owned());
         thread.spawn(move || queue.into_iter().for_each(|values| write(values).unwrap_or_else(warn)))?;
-        Ok(ProvidedSecrets { present: SecretValues::new(), earlier, writer })
+        Ok(ProvidedSecrets { present: Arc::default(), config: None, used: BTreeMap::new(), earlier, writer })
     }
 
-    pub fn replace(&mut self, secrets: &SecretValues) {
-        let mut ended = Vec::from_iter(std::mem::replace(&mut self.present, secrets.clone()).into_values());
-        ended.retain(|it| !secrets.values().any(|value| value == it) && !SecretSource::is_reference(it.expose()));
+    /// Provides the secrets, if they or the cluster file have changed.
+    pub fn replace(&mut self, secrets: &Arc<SecretValues>, config: &Arc<Config>) {
+        if Arc::ptr_eq(&self.present, secrets) && self.config.as_ref().is_some_and(|it| Arc::ptr_eq(it, config)) {
+            return;
+        }
+        (self.present, self.config) = (Arc::clone(secrets), Some(Arc::clone(config)));
+        let mut ended = Vec::from_iter(std::mem::replace(&mut self.used, used_secrets(secrets, config)).into_values());
+        ended.retain(|(users, value)| !self.used.values().any(|now| now.1 == *value && now.0.is_superset(users)));
         if !ended.is_empty() {
             self.earlier = ended.into_iter().chain(self.earlier.drain(..)).take(MAX_EARLIER).collect();
             let names = (0..).map(|at| format!("value-{at:03}").parse().expect("a valid name"));
+            let values = self.earlier.iter().map(|it| SecretValue::new(serde_json::json!(it).to_string()));
             // The thread ends only with this sender.
-            let _ = self.writer.send(names.zip(self.earlier.iter().cloned()).collect());
+            let _ = self.writer.send(names.zip(values).collect());
         }
         resource_agents_io::provide_secrets(secrets, &self.earlier);
     }
+}
+
+/// Returns the secrets of resources. Those of a group or clone also belong to its contents.
+fn used_secrets(secrets: &SecretValues, config: &Config) -> BTreeMap<SecretId, UsedSecret> {
+    let parts =
+        BTreeMap::from_iter(config.written.resources.iter().flat_map(|it| it.with_contents()).map(|it| (&*it.id, it)));
+    let mut used = BTreeMap::<_, UsedSecret>::new();
+    for (name, user) in config.secret_uses() {
+        let (SecretUser::Resource(user), Some(value)) = (user, secrets.get(&name)) else { continue };
+        let contents = parts.get(user.as_str()).into_iter().flat_map(|it| it.with_contents());
+        let (users, _) = used.entry(name).or_insert_with(|| ([].into(), value.clone()));
+        users.extend(contents.filter_map(|it| it.id.parse::<config::ResourceId>().ok()));
+    }
+    used
 }
 
 /// Secrets of a remote node for its next daemon, which may have to stop a service that is no longer allowed there.

@@ -98,9 +98,9 @@ impl CallOutput {
     pub fn new(name: &str, stdout: &str, stderr: &str) -> Option<CallOutput> {
         let all = stdout.lines().map(|it| (it, INFO)).chain(stderr.lines().map(|it| (it, ERROR)));
         let last = all.rev().filter(|(line, _)| !line.trim().is_empty()).take(CALL_LINES);
-        let mut lines = Vec::from_iter(
-            last.map(|(line, priority)| LogLine::parse(&line[..line.floor_char_boundary(CALL_LINE_BYTES)], priority)),
-        );
+        let mut lines = Vec::from_iter(last.map(|(line, priority)| LogLine::parse(line, priority)));
+        // After masking, because a password is recognized by the text around it.
+        lines.iter_mut().for_each(|it| it.text.truncate(it.text.floor_char_boundary(CALL_LINE_BYTES)));
         lines.reverse();
         (!lines.is_empty()).then(|| CallOutput { name: name.to_owned(), lines })
     }
@@ -182,6 +182,16 @@ impl LogSource {
         }
     }
 
+    /// Returns `true` if an instance of this primitive is one of the writers.
+    #[must_use]
+    pub fn has_service(&self, name: &ResourceId) -> bool {
+        self.writers.iter().any(|writer| match writer {
+            LogWriter::Program(it) => it.base_name() == name.as_str(),
+            LogWriter::Calls(tag) => tag.split(':').next() == Some(name.as_str()),
+            LogWriter::Daemon | LogWriter::Unit(_) | LogWriter::Container(_) => false,
+        })
+    }
+
     /// Adds the secrets in a parameter of an agent.
     pub fn add_parameter(&mut self, name: &str, value: &String) {
         self.secrets.extend((is_secret(name) || SecretSource::is_reference(value)).then(|| value.clone()));
@@ -205,6 +215,12 @@ mod tests {
                 ["logs to /var/log/error.log", "0 errors", error, "start failed"].map(|it| LogLine::cleaned(6, it));
             assert_eq!(first_error(&lines).unwrap().text, error);
         }
+    }
+
+    #[test]
+    fn a_line_is_masked_before_it_is_shortened() {
+        let line = format!("{} db://app:hunter2@host", "x".repeat(CALL_LINE_BYTES - 14));
+        assert!(CallOutput::new("web", &line, "").unwrap().lines[0].text.ends_with("app:***@"));
     }
 
     #[test]

@@ -14,9 +14,6 @@ const MIN_LENGTH: usize = 3;
 /// Minimum length of a base64 fragment. Shorter ones may be part of any word.
 const MIN_BASE64_LENGTH: usize = 6;
 
-/// Minimum length of the end of a secret that is masked without its beginning.
-const MIN_REST_LENGTH: usize = 4;
-
 /// Masks secret parameters, and passwords in parameters that are URLs or command lines, also if quoted or encoded.
 #[must_use]
 pub fn redact(text: &str, params: &BTreeMap<String, String>) -> String {
@@ -61,14 +58,6 @@ impl Mask {
     #[must_use]
     pub fn apply(&self, text: &str) -> String {
         self.0.iter().filter(|form| text.contains(*form)).fold(text.to_owned(), |text, form| text.replace(form, MASK))
-    }
-
-    /// Masks the end of a secret at the start of a text. Logs split long lines, and do not mark the last part.
-    #[must_use]
-    pub fn apply_to_rest(&self, text: &str) -> String {
-        let is_rest = |end: &usize| text.get(..*end).is_some_and(|rest| self.0.iter().any(|it| it.ends_with(rest)));
-        let end = (MIN_REST_LENGTH..=self.0.first().map_or(0, String::len).min(text.len())).rfind(is_rest);
-        end.map_or_else(|| text.to_owned(), |end| format!("{MASK}{}", &text[end..]))
     }
 }
 
@@ -127,13 +116,6 @@ mod tests {
     fn lines_of_a_secret_are_masked_however_they_are_joined() {
         let shown = redact_values(r"one  two\nthree, one two three, one two", ["one  two\nthree"]);
         assert_eq!(shown, r"***\n***, ***, ***");
-    }
-
-    #[test]
-    fn the_rest_of_a_split_secret_is_masked() {
-        let mask = Mask::new(["correct-horse"]);
-        let shown = ["ect-horse, ok", "orse", "see", "a horse", "äöü"].map(|it| mask.apply_to_rest(it));
-        assert_eq!(shown, ["***, ok", "***", "see", "a horse", "äöü"]);
     }
 
     #[test]

@@ -311,6 +311,7 @@ fn timed_tests() -> Vec<Test> {
         ("Debian 13: from Pacemaker and back", Needs::Debian13(takeover::FILES), takeover::there_and_back),
         ("systemd: ordinary changes interrupt no service", Needs::Long(changes), site::ordinary_changes),
         ("services: logs of all nodes", Needs::Long(page::FILES), services::output::of_all_nodes),
+        ("services: forged lines in logs", Needs::Long(replicas::FILES), services::output::not_forged),
         ("services: output of failures", Needs::Long(replicas::FILES), services::output::of_failures),
         ("sbd: disks that fail and hang", Needs::Long(sbd::FAULTS), sbd::faults),
         ("remote nodes: failures around them", Needs::Long(remote_hosts::FILES), remote_hosts::failures),

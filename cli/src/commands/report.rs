@@ -224,10 +224,10 @@ fn write_archive(path: &Path, folder: &str, files: &Files) -> io::Result<()> {
     written
 }
 
-/// Reads the log of the daemon. Its unit also has the output of programs, whose secrets only the daemon can mask.
+/// Reads the log of the daemon.
 fn read_journal(period: Period) -> Result<String, String> {
     let mut command = Command::new("journalctl");
-    command.args(["SYSLOG_IDENTIFIER=pacelined", "+", "UNIT=pacelined.service", "-o", "short-iso-precise", "-q"]);
+    command.args(resource_agents_io::journal::DAEMON_MATCH).args(["-o", "short-iso-precise", "-q"]);
     command.args(["--reverse", &format!("--lines={DAEMON_LINES}")]);
     command.args(period.since_ms.map(|it| format!("--since=@{}", it / 1000)));
     command.args(period.until_ms.map(|it| format!("--until=@{}", it / 1000 + 1)));
@@ -243,7 +243,7 @@ fn format_log(log: &NodeLog) -> String {
     let time = |ms: u64| Timestamp::from_millisecond(ms.try_into().unwrap_or(i64::MAX)).unwrap_or(Timestamp::MAX);
     log.entries
         .iter()
-        .map(|it| format!("{:.3} <{}> {}: {}\n", time(it.wall_ms), it.priority, it.tag, it.text))
+        .map(|it| format!("{:.3} <{}> {}: {}\n", time(it.wall_ms), it.priority, it.tag, it.text.replace('\n', "\n  ")))
         .collect()
 }
 

@@ -355,3 +355,17 @@ fn long_values_are_shown_from_where_they_differ() {
     let difference = diff(&config(&old), &config(&EXAMPLE.replacen("fstype = \"xfs\"", &options(6), 1)));
     assert!(difference[0].contains("uid=5 -> ...") && difference[0].ends_with("uid=6"), "{difference:?}");
 }
+
+#[test]
+fn a_password_is_hidden_wherever_it_is_set() {
+    let file = |value: &str| {
+        let values = format!("{{ db_pass = '{value}' }}");
+        config(&format!(
+            "{EXAMPLE}\n[resources.x]\nagent = 'ocf:heartbeat:Dummy'\n\
+             sets = [{{ of = 'params', score = 1, rule = '#uname eq alpha', values = {values} }}]\n\
+             operations = [{{ name = 'monitor', interval = '1500ms', params = {values} }}]\n"
+        ))
+    };
+    let shown = diff(&file("hunter2"), &file("guess"));
+    assert!(shown.len() == 2 && shown.iter().all(|it| it.ends_with(" changed")), "{shown:?}");
+}

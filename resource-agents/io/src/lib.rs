@@ -21,7 +21,7 @@ pub use piped::PipedProcess;
 pub use pressure::{RunQueue, watch_pressure};
 pub use process::{Runner, RunnerOptions, run};
 pub use program::find_own_program;
-pub use secret::provide_secrets;
+pub use secret::{UsedSecret, provide_secrets};
 pub use secret_key::SecretKey;
 pub use service::{
     EscapedProcesses, NetworkManager, ProcessIdentity, ServiceOptions, Services, docker_wrapper, image_command,

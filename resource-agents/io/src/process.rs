@@ -11,7 +11,6 @@ use crate::secret::Secrets;
 use crate::service::EscapedProcesses;
 use crate::service::cgroup::{ServiceGroup, create_group, remove_when_empty};
 use crate::tail::OutputTail;
-use config::ResourceId;
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 use resource_agents::{Exit, ExitCodes, Invocation, InvocationResult, LeftoverPolicy, Outcome, StartError};
@@ -251,7 +250,7 @@ async fn run_recorded(
     let (lasting, timeout) = (invocation.lasting.clone(), invocation.timeout);
     let identify = |resource| {
         let notes = options.notes.as_ref()?;
-        Some((group_mark(notes, resource), EscapedProcesses::new(notes.directory(), resource)))
+        Some((group_mark(notes.directory(), resource), EscapedProcesses::new(notes.directory(), resource)))
     };
     let open = |resource| identify(resource).map(|(mark, escaped)| ServiceGroup::named(mark, escaped));
     let group = match &lasting {
@@ -324,8 +323,8 @@ async fn run_start(
 
 /// Returns the mark of the processes that invocations of a resource leave running. It contains the directory of the
 /// records, because other daemons on this host, as in a sandbox, may have a resource with the same name.
-fn group_mark(notes: &InvocationRecords, resource: &ResourceId) -> String {
-    let place = notes.directory().display().to_string();
+pub(crate) fn group_mark(records: &std::path::Path, resource: impl fmt::Display) -> String {
+    let place = records.display().to_string();
     format!("{}-{resource}", place.trim_matches('/').replace('/', "-"))
 }
 

@@ -3,9 +3,9 @@
 
 use crate::process::run_in;
 use crate::program::Context;
-use config::{SecretSource, SecretValue, SecretValues};
-use resource_agents::{Exit, Invocation, redact_values};
-use std::collections::BTreeMap;
+use config::{ResourceId, SecretSource, SecretValue, SecretValues};
+use resource_agents::{Exit, Invocation, LogSource, redact_values};
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, Metadata};
 use std::io::{self, Read};
 use std::os::fd::AsRawFd;
@@ -72,17 +72,16 @@ impl Secrets {
         Ok(secrets)
     }
 
-    /// Returns the secrets to which these values refer, as they were last read: a running service does not know later
-    /// ones. Returns `None` if a secret is unknown and cannot be read by `end`.
-    pub(crate) async fn last_used(values: Vec<&String>, end: Instant) -> Option<Vec<String>> {
-        // A log also has the output of earlier definitions, which may have used any stored secret.
+    /// Returns the secrets that the services of a log have or had, as they were last read. Others must not be masked,
+    /// because a mask confirms a guess. Returns `None` if a secret is unknown and cannot be read by `end`.
+    pub(crate) async fn last_used(log: &LogSource, end: Instant) -> Option<Vec<String>> {
         let (stored, earlier) = crate::process::lock(&STORED).clone();
-        let all = stored.values().chain(&earlier).map(SecretValue::expose);
-        let mut secrets = Vec::from_iter(all.filter(|it| !SecretSource::is_reference(it)).map(str::to_owned));
-        for value in values {
+        let earlier = earlier.iter().filter(|(users, _)| users.iter().any(|it| log.has_service(it)));
+        let mut secrets = Vec::from_iter(earlier.map(|(_, value)| value.expose().to_owned()));
+        for value in &log.secrets {
             let Some(Ok(source)) = SecretSource::parse(value) else { continue };
             if let SecretSource::Stored(name) = &source {
-                stored.get(name)?;
+                secrets.push(stored.get(name)?.expose().to_owned());
                 continue;
             }
             let last = crate::process::lock(&LAST_VALUES).get(&source.to_string()).cloned();
@@ -91,6 +90,7 @@ impl Secrets {
                 None => read_secret(&source, end).await.ok()?,
             });
         }
+        secrets.retain(|it| !SecretSource::is_reference(it));
         Some(secrets)
     }
 
@@ -100,12 +100,15 @@ impl Secrets {
     }
 }
 
-/// Secrets that the cluster stores, and earlier values.
-static STORED: Mutex<(SecretValues, Vec<SecretValue>)> = Mutex::new((BTreeMap::new(), Vec::new()));
+/// Resources that get a stored secret, and its value.
+pub type UsedSecret = (BTreeSet<ResourceId>, SecretValue);
 
-/// Sets the values of the references `${secret:NAME}`, for all programs that this process starts from now on. They and
-/// the `earlier` values are masked in all logs.
-pub fn provide_secrets(secrets: &SecretValues, earlier: &[SecretValue]) {
+/// Secrets that the cluster stores, and earlier values.
+static STORED: Mutex<(SecretValues, Vec<UsedSecret>)> = Mutex::new((BTreeMap::new(), Vec::new()));
+
+/// Sets the values of the references `${secret:NAME}`, for all programs that this process starts from now on. The
+/// `earlier` values stay masked in the logs of their resources.
+pub fn provide_secrets(secrets: &SecretValues, earlier: &[UsedSecret]) {
     *crate::process::lock(&STORED) = (secrets.clone(), earlier.to_vec());
 }
 

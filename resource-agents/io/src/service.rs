@@ -67,6 +67,13 @@ pub struct ServiceOptions {
     pub runner: RunnerOptions,
 }
 
+impl ServiceOptions {
+    /// Returns the name of the group with the processes of a resource.
+    pub(crate) fn group_mark(&self, resource: impl std::fmt::Display) -> String {
+        crate::process::group_mark(self.runner.notes.as_ref().map_or(&self.directory, |it| it.directory()), resource)
+    }
+}
+
 /// Runs tasks on services. `K` identifies a task and is returned with its result.
 pub struct Services<K> {
     shared: Arc<SharedState>,
@@ -101,6 +108,12 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
             ends: Mutex::default(),
         };
         Services { shared: Arc::new(shared), done, under_way: Arc::default() }
+    }
+
+    /// Returns the settings.
+    #[must_use]
+    pub fn options(&self) -> ServiceOptions {
+        self.shared.options.clone()
     }
 
     /// Sets the active configuration. Its nodes' addresses are never removed.

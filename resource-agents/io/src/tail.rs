@@ -23,14 +23,13 @@ impl OutputTail {
     }
 
     /// Returns the end as text of at most [`OUTPUT_LIMIT`] bytes; invalid UTF-8 is replaced. An incomplete first line
-    /// is removed if another one follows, because half a password in it could not be masked.
+    /// is removed, because half a password in it could not be masked.
     pub(crate) fn into_text(self) -> String {
         let cut = self.bytes.len().saturating_sub(OUTPUT_LIMIT);
         let text = String::from_utf8_lossy(&self.bytes[cut..]);
         let mut start = text.ceil_char_boundary(text.len().saturating_sub(OUTPUT_LIMIT));
         if self.is_cut || cut > 0 || start > 0 {
-            let next = text[start..].find('\n').map(|end| start + end + 1);
-            start = next.filter(|next| *next < text.len()).unwrap_or(start);
+            start = text[start..].find('\n').map_or(text.len(), |end| start + end + 1);
         }
         text[start..].to_owned()
     }
@@ -61,10 +60,10 @@ mod tests {
     }
 
     #[test]
-    fn a_single_huge_piece_and_broken_text_stay_within_the_limit() {
+    fn the_end_of_a_huge_line_is_not_kept() {
         let mut tail = OutputTail::default();
         tail.push(&vec![0xff; 3 * OUTPUT_LIMIT]);
         let text = tail.into_text();
-        assert!(text.len() <= OUTPUT_LIMIT && text.chars().all(|c| c == '\u{fffd}'));
+        assert_eq!(text, "");
     }
 }

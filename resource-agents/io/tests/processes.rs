@@ -2,7 +2,7 @@
 
 use crate::scratch::Scratch;
 use config::ResourceId;
-use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, OUTPUT_LIMIT, StartError};
+use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, StartError};
 use resource_agents_io::{InvocationRecords, Runner, RunnerOptions, run, watch_pressure};
 use std::collections::BTreeMap;
 use std::fs;
@@ -84,13 +84,10 @@ async fn exit_codes_and_both_outputs_come_back() {
 #[tokio::test]
 async fn ten_megabytes_on_both_outputs_neither_block_nor_grow() {
     let line = "i=0; while [ $i -lt 160 ]; do head -c 65536 /dev/zero | tr '\\0' x; \
-                head -c 65536 /dev/zero | tr '\\0' y >&2; i=$((i+1)); done; echo END; echo FIN >&2";
+                head -c 65536 /dev/zero | tr '\\0' y >&2; i=$((i+1)); done; printf '\\nEND'; printf '\\nFIN' >&2";
     let finished = ended(shell(line, LONG)).await;
     assert_eq!(finished.exit, Exit::Code(0));
-    for (text, end) in [(&finished.stdout, "xEND\n"), (&finished.stderr, "yFIN\n")] {
-        assert_eq!(text.len(), OUTPUT_LIMIT);
-        assert!(text.ends_with(end));
-    }
+    assert_eq!((finished.stdout.as_str(), finished.stderr.as_str()), ("END", "FIN"));
 }
 
 #[tokio::test]

@@ -121,7 +121,7 @@ fn check_report(hosts: &Hosts, file: &str) -> Result<(), String> {
         let line = text.lines().find(|line| contains_password(line.as_bytes())).unwrap_or_default();
         return Err(format!("the report has the password: {line}"));
     }
-    for part in ["fence_chatty", "password = \"****", "gamma is confirmed off"] {
+    for part in ["fence_chatty", "password = \"***\"", "gamma is confirmed off"] {
         if !text.contains(part) {
             return Err(format!("the report does not contain {part:?}, so this test proves nothing"));
         }

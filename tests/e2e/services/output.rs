@@ -140,6 +140,92 @@ pub fn of_all_nodes() -> Result<(), String> {
         .map(drop)
 }
 
+/// Services without the rights of root. `forger` writes under the names of the others, in every way.
+const WITH_USERS: &str = r#"
+[resources.shop]
+run = """
+trap 'echo again; (echo by-syslog; sleep 1d) | logger -t shop &' HUP
+/bin/echo brief; head -c 49149 /dev/zero | tr '\\0' x >/tmp/pad; echo "$(cat /tmp/pad)$A"; echo key $A
+echo $$ >/tmp/shop.pid; while :; do sleep 1; done"""
+user = 'nobody'
+env.A = '${secret:key}'
+prefer = { alpha = 100 }
+[resources.forger]
+run = 'sh /etc/forge; echo other-value ter2; sleep 1d'
+user = 'nobody'
+prefer = { alpha = 100 }
+[resources.unit]
+agent = 'systemd:forger.service'
+prefer = { alpha = 100 }
+[resources.box]
+image = 'localhost/base:1'
+engine-options = ['--network=host', '--user=65534']
+run = 'echo boxed; trap exit TERM; while :; do sleep 1; done'
+prefer = { alpha = 100 }
+[resources.crash]
+run = 'echo fatal: no disk; exit 1'
+user = 'nobody'
+prefer = { alpha = 100 }
+"#;
+
+const FORGE: &str = r#"for tag in pacelined shop crash; do
+    logger -t $tag forged
+    (echo forged; sleep 0.3) | systemd-cat -t $tag
+    printf '%s\npaceline-output-%s.scope\n6\n0\n0\n0\n0\nforged\n' $tag $tag |
+        perl -MIO::Socket::UNIX -e 'print { IO::Socket::UNIX->new("/run/systemd/journal/stdout") } <>'
+done
+for field in UNIT=pacelined.service UNIT=forger.service CONTAINER_NAME=paceline-box; do
+    printf 'MESSAGE=forged\n%s\n' $field | logger --journald
+done
+"#;
+
+/// Logs have the lines of services with a user, and none that a service or a local user has written under their names.
+pub fn not_forged() -> Result<(), String> {
+    let hosts = &Hosts::with_systemd("forged", "", |machine| {
+        machine.install_podman("localhost/base:1", "true")?;
+        machine.write("etc/forge", FORGE)?;
+        let unit = "[Service]\nUser=games\nSyslogIdentifier=pacelined\nExecStart=sh -c 'echo of-unit; sleep 1d'\n";
+        machine.write("etc/systemd/system/forger.service", unit)
+    })?;
+    hosts.wait_until_idle("alpha", NODES.len())?;
+    let run = |line: &str, texts: &[&str]| expect(hosts, "alpha", &format!("set -e; cd /run; {line}"), texts);
+    let services = hosts.directory.join("services.toml");
+    std::fs::write(&services, WITH_USERS).map_err(|it| it.to_string())?;
+    run("echo hunter2 | paceline secret set key; echo other-value | paceline secret set other", &[])?;
+    run(
+        &format!("paceline config show | cat - {} >next.toml; paceline apply next.toml --force", services.display()),
+        &[],
+    )?;
+    run("paceline wait; setpriv --reuid=games --regid=games --clear-groups sh /etc/forge", &[])?;
+    run("paceline status || true", &["first error: fatal: no disk"])?;
+    run("systemctl restart systemd-journald; paceline cluster restart alpha; paceline wait", &[])?;
+    run("kill -HUP $(cat /tmp/shop.pid)", &[])?;
+    for (name, texts) in [
+        ("shop", &["shop: brief", "shop: again", "shop: by-syslog", "more than 4 KiB]", "shop: key ***"][..]),
+        ("unit", &["forger.service: of-unit", "systemd: Started"]),
+        ("box", &["paceline-box: boxed"]),
+        ("crash", &["crash: fatal: no disk"]),
+        ("forger", &["forger: other-value ter2"]),
+    ] {
+        let read = || run(&format!("paceline logs {name} --node alpha"), texts);
+        poll_until(|| Ok(read().is_ok()), || format!("{:?}", read()))?;
+        let log = read()?;
+        if log.contains("forged") || name == "shop" && log.contains("ter2") {
+            return Err(format!("the log of {name} has a forged line or a part of a secret:\n{log}"));
+        }
+    }
+    let report = "--out report.tar.gz; tar -xzOf report.tar.gz --exclude '*@*' --wildcards '*.log'; rm report.tar.gz";
+    let state = "$(dirname $(find $(dirname $PACELINE_SOCKET) -name cib.json))";
+    for options in [String::new(), format!("--socket /run/none --state-directory {state}")] {
+        let log =
+            run(&format!("paceline report {options} {report}"), &["request of root: apply", "Started pacelined"])?;
+        if log.lines().any(|line| line.ends_with(": forged") || line.ends_with("of-unit")) {
+            return Err(format!("the log of the daemon has a forged line:\n{log}"));
+        }
+    }
+    Ok(())
+}
+
 fn expect_all_lines(log: &str, node: &str) -> Result<(), String> {
     let numbers = log.lines().filter_map(|line| line.split_once(&format!("{node} shop: "))?.1.parse::<u32>().ok());
     if numbers.eq(1..=1500) { Ok(()) } else { Err(format!("lines of {node} are missing or repeated:\n{log}")) }

@@ -38,7 +38,7 @@ impl ConsoleAccess {
     /// Returns the cookie for a browser that opens the link for the first time.
     pub(super) fn open(&mut self, path: &str) -> Option<String> {
         let root = self.root();
-        if self.is_open || path != root {
+        if self.is_open || !is_same(path, &root) {
             return None;
         }
         self.is_open = true;
@@ -57,8 +57,9 @@ impl ConsoleAccess {
     ) -> Result<&'p str, (StatusCode, &'static str)> {
         let text = |name| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
         let cookie = format!("{COOKIE_NAME}={}", self.session);
-        let inner = path.strip_prefix(&self.root());
-        let inner = inner.filter(|_| text(COOKIE).split("; ").any(|part| part == cookie));
+        let root = self.root();
+        let inner = path.split_at_checked(root.len()).filter(|(start, _)| is_same(start, &root)).map(|it| it.1);
+        let inner = inner.filter(|_| text(COOKIE).split("; ").any(|part| is_same(part, &cookie)));
         if !is_local(text(HOST)) {
             Err((StatusCode::MISDIRECTED_REQUEST, "Use the address 127.0.0.1 or the name localhost."))
         } else if *method != Method::GET && text(ORIGIN) != format!("http://{}", text(HOST)) {
@@ -74,6 +75,11 @@ impl ConsoleAccess {
 pub(super) fn is_local(host: &str) -> bool {
     let name = host.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok()).map_or(host, |(name, _)| name);
     LOCAL_NAMES.contains(&name)
+}
+
+/// Compares in constant time, so that the duration does not reveal where the difference is.
+fn is_same(one: &str, other: &str) -> bool {
+    one.len() == other.len() && one.bytes().zip(other.bytes()).fold(0, |all, (a, b)| all | (a ^ b)) == 0
 }
 
 fn random_key() -> io::Result<String> {

@@ -5,7 +5,7 @@ use crate::render::text::wrap_to;
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use api::format_count;
 use client::Paint;
-use config::{Problem, Severity, mask_secrets};
+use config::{Problem, Severity, mask_own_file};
 
 /// Columns that the renderer puts before a hint.
 const HINT_INDENT: usize = 15;
@@ -15,7 +15,7 @@ pub fn format_problems(path: &str, text: &str, problems: &[Problem], paint: Pain
     let renderer = if paint.0 { Renderer::styled() } else { Renderer::plain() }.term_width(WIDTH);
     let mut out = String::new();
     // The lines shown may contain passwords.
-    let text = mask_secrets(text);
+    let text = mask_own_file(text);
     for problem in problems {
         out.push_str(&renderer.render(&[problem_group(path, &text, problem)]));
         out.push_str("\n\n");

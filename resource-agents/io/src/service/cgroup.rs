@@ -62,11 +62,6 @@ pub(crate) struct ServiceGroup {
 }
 
 impl ServiceGroup {
-    /// Creates an empty group.
-    pub(super) fn create(escaped: EscapedProcesses) -> ServiceGroup {
-        ServiceGroup::named(format!("{:016x}", fastrand::u64(..)), escaped)
-    }
-
     /// Returns the group with this name, which may already exist.
     pub(crate) fn named(mark: String, escaped: EscapedProcesses) -> ServiceGroup {
         if let Err(error) = escaped.create_directory() {
@@ -275,6 +270,11 @@ pub(crate) fn group_pids(directory: &Path) -> BTreeSet<i32> {
 
 pub(crate) fn group_directory(mark: &str) -> Option<PathBuf> {
     Some(own_directory()?.join(format!("paceline-{mark}")))
+}
+
+/// Returns the path of a group in the journal, whose root is the parent of the group of systemd.
+pub(crate) fn journal_path(mark: &str) -> Option<PathBuf> {
+    Some(Path::new("/").join(group_directory(mark)?.strip_prefix(directory_of(1)?.parent()?).ok()?))
 }
 
 /// Returns the directory of the daemon's own control group; `None` without cgroups version 2.

@@ -62,7 +62,7 @@ impl SharedState {
             }
             _ => {
                 let options = ["--boot".to_owned(), "--reverse".to_owned(), format!("--lines={SEARCHED_ENTRIES}")];
-                let mut reader = JournalReader::start(&source, &self.options.prefix, &options).ok()?;
+                let mut reader = JournalReader::start(&source, &self.options, &options).ok()?;
                 while let Some(entry) = timeout(limit, reader.next_entry()).await.ok()?.ok()?
                     && (entry.wall_ms >= since_ms || lines.len() < LOG_LINES)
                 {

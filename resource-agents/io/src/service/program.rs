@@ -44,7 +44,7 @@ impl SharedState {
             }
         }
         lock(&self.ends).remove(resource);
-        let group = ServiceGroup::create(self.notes.escaped(resource));
+        let group = ServiceGroup::named(self.options.group_mark(resource), self.notes.escaped(resource));
         let note = ServiceRecord { main: None, group: Some(group.clone()) };
         // The record is written before the start, so that processes are found even if the daemon is killed now.
         if let Err(error) = self.notes.write(resource, &note) {
@@ -148,7 +148,7 @@ pub(super) fn check_verdict(
     finished: &InvocationResult,
     env: &BTreeMap<String, String>,
 ) -> Verdict {
-    let text = reason_of(&finished.stderr).or_else(|| reason_of(&finished.stdout)).map(|text| redact_env(&text, env));
+    let text = [&finished.stderr, &finished.stdout].into_iter().find_map(|it| reason_of(&redact_env(it, env)));
     let text = text.map(|text| format!(": {text}")).unwrap_or_default();
     match &finished.exit {
         Exit::Code(0) => ok(),

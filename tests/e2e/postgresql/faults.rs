@@ -34,6 +34,10 @@ pub fn of_hosts(options: &str) -> Result<(), String> {
         db.step("(a) power cut of the primary", |db, primary| {
             power_cut(db, primary)?;
             db.settle()?;
+            let log = db.paceline(&format!("logs pg --node {primary} -n 999"))?;
+            if !log.contains("running pg_rewind") {
+                return Err(format!("the log lacks the repair:\n{log}"));
+            }
             db.shell(
                 primary,
                 &format!("ls {DATA}.paceline/discarded-wal/*/0* && ! journalctl -b -t pg | grep pg_basebackup"),

@@ -230,8 +230,10 @@ async fn run_recorded(
 ) -> InvocationResult {
     let note = match options.notes.as_ref().map(InvocationRecords::record_invocation).transpose() {
         Ok(note) => note,
+        // A service can fill the file system of the records. This must not make monitors, stops or fencing fail.
+        Err(_) if !matches!(invocation.lasting, LeftoverPolicy::Kept(_) | LeftoverPolicy::KilledWithIt) => None,
         Err(error) => {
-            // An unrecorded invocation could continue unnoticed after a restart of the daemon.
+            // An unrecorded start or job could continue unnoticed after a restart of the daemon.
             let why = format!("cannot record the running invocation: {error}");
             return empty_result(Exit::NotStarted(StartError::Other(why)), Instant::now());
         }

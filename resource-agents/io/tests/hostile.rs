@@ -214,3 +214,17 @@ async fn a_link_of_a_service_leads_to_no_secret_of_others() {
         assert_eq!(exit == Exit::Code(0), is_read, "{path}: {exit}");
     }
 }
+
+#[tokio::test]
+async fn without_room_for_records_only_starts_and_jobs_fail() {
+    let scratch = Scratch::new();
+    let (options, resource) = (recording(&scratch), ResourceId::new("server").unwrap());
+    fs::remove_dir(scratch.0.join("calls")).unwrap();
+    let (start, stop) = (LeftoverPolicy::Kept(resource.clone()), LeftoverPolicy::Ended(resource, &[0..=0]));
+    for (lasting, runs) in
+        [(start, false), (LeftoverPolicy::KilledWithIt, false), (stop, true), (LeftoverPolicy::Free, true)]
+    {
+        let exit = run(Invocation { lasting, ..Invocation::shell("true", LIMIT) }, &options).await.exit;
+        assert_eq!(exit == Exit::Code(0), runs, "{exit}");
+    }
+}

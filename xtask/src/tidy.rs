@@ -1,5 +1,6 @@
 //! `cargo xtask tidy`: checks the project rules for files, comments, links, modules, imports and features.
 
+mod claims;
 mod features;
 mod imports;
 mod links;
@@ -35,6 +36,7 @@ pub fn run() -> Result<bool> {
     text::check(&sources, &mut broken);
     style::check(&sources, &mut broken);
     links::check(&sources, |path| root().join(path).exists(), &mut broken);
+    claims::check(&sources, &mut broken);
     modules::check(&sources, &mut broken);
     imports::check(root(), &mut broken)?;
     features::check(&mut broken)?;

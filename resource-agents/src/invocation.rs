@@ -67,7 +67,7 @@ pub enum LeftoverPolicy {
     /// Remaining processes continue, and nothing keeps track of them.
     #[default]
     Free,
-    /// Like `Free`, but in a control group of its own. A timeout or a cancellation kills all of its processes.
+    /// The invocation has a control group of its own. When it ends, its remaining processes are killed.
     KilledWithIt,
     /// Remaining processes belong to this resource.
     Kept(ResourceId),

@@ -8,7 +8,8 @@ use clap::CommandFactory;
 use clap::error::ErrorKind;
 
 /// Texts after the name of the program that are no commands for operators: sentences and labels.
-const NO_COMMANDS: [&str; 18] = [
+const NO_COMMANDS: [&str; 19] = [
+    "all reject",
     "\"",
     "''",
     "path ",

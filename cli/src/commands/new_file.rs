@@ -6,7 +6,7 @@ use client::{Client, Failure};
 use nix::unistd::{AccessFlags, access};
 use std::fs;
 use std::io::{self, Write};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
 use std::path::Path;
 
 /// Fails unless this user can create files in a directory, which may still have to be created.
@@ -54,6 +54,12 @@ pub(super) fn write_private_file(path: &Path, text: &str) -> Result<(), Failure>
     write_atomically(path, |new| create_file(new, text))
 }
 
+/// Returns `true` for a file of another user in a directory that all users can write to, such as `/tmp`.
+pub(super) fn is_planted(path: &Path) -> bool {
+    path.symlink_metadata().is_ok_and(|it| it.uid() != nix::unistd::geteuid().as_raw())
+        && path.with_file_name(".").metadata().is_ok_and(|it| it.mode() & 0o002 != 0)
+}
+
 /// Creates a directory that only its owner can use. Accepts an old one if other users cannot write to it.
 pub(super) fn create_private_dir(dir: &Path) -> Result<(), Failure> {
     let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(dir);
@@ -67,7 +73,7 @@ pub(super) fn create_private_dir(dir: &Path) -> Result<(), Failure> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
+    use std::os::unix::fs::{PermissionsExt, symlink};
 
     #[test]
     fn files_and_directories_that_others_have_prepared_get_no_secrets() {

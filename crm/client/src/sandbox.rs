@@ -147,19 +147,21 @@ impl Layout {
     /// Reads the description of the sandbox.
     pub fn description(&self) -> Result<SandboxDescription, Failure> {
         let file = self.description_file();
-        let text = fs::read_to_string(&file).map_err(|error| match error.kind() {
-            std::io::ErrorKind::NotFound => Failure::refused(format!("there is no sandbox in {}", self.dir.display()))
-                .hint("to start one: paceline sandbox up; to use another directory: --dir"),
-            _ => Failure::cannot("read", &file, error),
-        })?;
         // The description names programs to run.
-        if !is_trusted(&self.dir) {
+        let is_trusted = is_trusted(&self.dir);
+        if !is_trusted && self.dir.exists() {
             return Err(Failure::refused(format!(
                 "{} belongs to another user, or others can write to it",
                 self.dir.display()
             ))
             .hint("to use another directory: --dir"));
         }
+        let text = if is_trusted { fs::read_to_string(&file) } else { Err(std::io::ErrorKind::NotFound.into()) };
+        let text = text.map_err(|error| match error.kind() {
+            std::io::ErrorKind::NotFound => Failure::refused(format!("there is no sandbox in {}", self.dir.display()))
+                .hint("to start one: paceline sandbox up; to use another directory: --dir"),
+            _ => Failure::cannot("read", &file, error),
+        })?;
         serde_json::from_str(&text).map_err(|error| {
             Failure::refused(format!("{} is damaged", file.display()))
                 .because(error)

@@ -129,10 +129,12 @@ impl LinePart {
         let tag = if is_own { entry["CONTAINER_NAME"].as_str() } else { unit }.or(claim).unwrap_or("-").to_owned();
         let priority = entry["PRIORITY"].as_str().and_then(|it| it.parse().ok()).unwrap_or(6);
         let wall_ms = entry["__REALTIME_TIMESTAMP"].as_str()?.parse::<u64>().ok()? / 1000;
+        // The last field is a hash of the entry, with which a client could test guesses of a masked secret.
+        let cursor = entry["__CURSOR"].as_str()?.split(";x=").next()?.to_owned();
         Some(LinePart {
             stream: entry["_STREAM_ID"].as_str().map_or_else(|| format!("{priority} {tag}"), str::to_owned),
             is_cut: entry["_LINE_BREAK"] == "line-max" || is_own && entry["CONTAINER_PARTIAL_MESSAGE"] == "true",
-            entry: RawEntry { cursor: entry["__CURSOR"].as_str()?.to_owned(), wall_ms, tag, priority, text },
+            entry: RawEntry { cursor, wall_ms, tag, priority, text },
         })
     }
 
@@ -258,6 +260,13 @@ mod tests {
             found.reverse();
         }
         found.iter().map(|it| format!("{}: {}", it.tag, it.text)).collect()
+    }
+
+    #[test]
+    fn a_cursor_has_no_hash_of_its_line() {
+        let entry = json!({ "MESSAGE": "key", "__CURSOR": "s=1;i=2;b=3;m=4;t=5;x=6", "__REALTIME_TIMESTAMP": "1" });
+        let part = LinePart::parse(entry.to_string().as_bytes(), &BTreeSet::new()).unwrap();
+        assert_eq!(part.entry.cursor, "s=1;i=2;b=3;m=4;t=5");
     }
 
     #[test]

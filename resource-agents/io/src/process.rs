@@ -9,7 +9,7 @@ use crate::program::{self, Context};
 use crate::scan::is_program;
 use crate::secret::Secrets;
 use crate::service::EscapedProcesses;
-use crate::service::cgroup::{ServiceGroup, create_group, remove_when_empty};
+use crate::service::cgroup::{ServiceGroup, create_group};
 use crate::tail::OutputTail;
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
@@ -290,7 +290,7 @@ async fn run_recorded(
                 ServiceGroup::named(mark, escaped).order_scopes().await;
             }
         }
-        LeftoverPolicy::KilledWithIt if matches!(finished.exit, Exit::TimedOut | Exit::Cancelled) => {
+        LeftoverPolicy::KilledWithIt => {
             let marks = note.iter().map(|note| note.environment().1.to_owned()).collect();
             if let Ok(Err(LeftoverError::Undead(pids))) = tokio::task::spawn_blocking(move || kill_marked(&marks)).await
             {
@@ -298,9 +298,6 @@ async fn run_recorded(
             }
         }
         _ => {}
-    }
-    if let Some(group) = context.group {
-        tokio::spawn(remove_when_empty(group));
     }
     drop(note);
     finished

@@ -175,6 +175,18 @@ async fn a_job_runs_as_its_user_and_is_killed_with_all_its_processes() {
     assert!(!is_locked(&home));
 }
 
+#[tokio::test]
+#[ignore = "needs root and python3"]
+async fn a_job_that_succeeds_leaves_no_process() {
+    let scratch = Scratch::new();
+    let home = home(&scratch);
+    let worker = locking(&home, "worker", DISGUISES[0]);
+    let line = format!("env -i setsid {worker} & until test -e {}/ready; do sleep 0.1; done", home.display());
+    let job = Invocation { lasting: LeftoverPolicy::KilledWithIt, ..Invocation::shell(&line, LIMIT) };
+    assert_eq!(run(job, &recording(&scratch)).await.exit, Exit::Code(0));
+    assert!(!is_locked(&home));
+}
+
 #[test]
 #[ignore = "needs root and python3"]
 fn a_user_who_copies_a_mark_cannot_keep_the_daemon_from_starting() {

@@ -4,7 +4,7 @@
 use super::machine::HostOptions;
 use super::{create_private_dir, write_private_file};
 use crate::commands::Context;
-use crate::commands::new_file::{confirm_path, write_atomically};
+use crate::commands::new_file::{confirm_path, is_planted, write_atomically};
 use crate::commands::question::{Subject, host_name};
 use crate::commands::run_options::RunOptions;
 use crate::commands::secret::{request_secrets, request_values};
@@ -119,6 +119,9 @@ fn check_key(args: &Backup, has_secrets: bool) -> Result<(), Failure> {
             .hint("add --key FILE; a missing file is created")),
         Some(key) if place(key).is_none() => Err(Failure::cannot("write", key, "its directory does not exist")),
         Some(key) if place(key) == place(&args.file) => Err(Failure::usage("the backup would replace its own key")),
+        Some(key) if is_planted(key) => {
+            Err(Failure::cannot("use", key, "another user has created it in a shared directory"))
+        }
         Some(key) if key.exists() => SecretKey::load(key).map(drop).map_err(|error| Failure::cannot("use", key, error)),
         Some(_) => Ok(()),
     }

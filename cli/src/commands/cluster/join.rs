@@ -176,6 +176,10 @@ fn admit_host(
         let mut file = text;
         if !config.nodes.contains_key(&node) {
             file = with_node(&file, &node, address, is_remote)?;
+            if is_remote && !open.contains(&Some(&node)) && has_plug(&file, &node) {
+                let why = "its name would be its plug at a fence device, so the invitation must name it";
+                return Err(Failure::refused(format!("{why}: paceline cluster invite --remote {node}")));
+            }
             client.request_change(&ControlRequest::apply(file.clone(), Some(base)))?;
         }
         // A new name may be that of a node which was removed with `apply`.
@@ -208,6 +212,12 @@ fn invited_role(
         Some(known) if known.addresses.contains(&address.to_string()) => Ok(Role::in_config(config, node)),
         Some(known) => Err(format!("node {node} already exists, at {}", known.addresses.join(", "))),
     }
+}
+
+/// Returns `true` if a device can switch off this new node, because it has `nodes = "all"`.
+fn has_plug(file: &str, node: &NodeId) -> bool {
+    let config = config::parse_stored(file).config;
+    config.is_some_and(|it| it.devices.values().any(|it| it.agent != config::WATCHDOG && it.plugs.contains_key(node)))
 }
 
 fn is_online(node: &NodeId, summary: &Summary) -> bool {
@@ -369,6 +379,19 @@ mod tests {
         }
         assert_eq!(role("alpha", 1, "alpha", false), Some(Role::Member));
         assert_eq!([role("alpha", 1, "alpha", true), role("alpha", 9, "alpha", false)], [None; 2]);
+    }
+
+    #[test]
+    fn a_device_for_all_nodes_uses_the_name_of_a_new_one_as_its_plug() {
+        let chooses_plug = |agent: &str, nodes: &str| {
+            let file = format!(
+                "cluster.name = 'c'\nnodes.alpha.addresses = ['10.0.0.1']\nfencing.d = {{ agent = '{agent}', nodes = {nodes} }}\n"
+            );
+            let node = NodeId::new("web").unwrap();
+            has_plug(&with_node(&file, &node, IpAddr::from([10, 0, 0, 2]), true).unwrap(), &node)
+        };
+        assert!(chooses_plug("fence_pve", "'all'"));
+        assert!(!chooses_plug("fence_pve", "['alpha']") && !chooses_plug("watchdog", "'all'"));
     }
 
     #[test]

@@ -232,16 +232,6 @@ fn is_populated(directory: &Path) -> bool {
         || child_groups(directory).iter().any(|inner| is_populated(inner))
 }
 
-/// Removes a group when its processes have ended by themselves.
-pub(crate) async fn remove_when_empty(directory: PathBuf) {
-    while remove_group(&directory).is_err() {
-        for member in group_pids(&directory).into_iter().filter_map(ProcessIdentity::find) {
-            member.wait_for_end().await;
-        }
-        sleep(Duration::from_secs(1)).await;
-    }
-}
-
 /// Removes a group and the groups that its processes created in it.
 pub(crate) fn remove_group(directory: &Path) -> io::Result<()> {
     for inner in child_groups(directory) {

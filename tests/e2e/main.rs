@@ -31,7 +31,7 @@ use nodes::{
     addresses, arbiter, blackout, change, daemon_restart, disk, failover, joining, pause, reboot, recovery, releases,
     remote, remote_hosts, ring, terms,
 };
-use postgresql::{faults, guide, hostile};
+use postgresql::{faults, guide, hostile, tls};
 use random::{chaos, drawn};
 use services::{
     agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ocf_contract, ownership,
@@ -137,6 +137,7 @@ fn untimed_tests() -> Vec<Test> {
         ("postgresql: switchover and failover", Needs::Root(postgresql::FILES), faults::failover),
         ("postgresql: hostile files", Needs::Root(hostile::FILES), hostile::files),
         ("postgresql: hostile processes", Needs::Root(hostile::FILES), hostile::processes),
+        ("postgresql: impostors", Needs::Long(postgresql::FILES), || tls::impostors("")),
         ("postgresql: the guide", Needs::Long(postgresql::FILES), guide::new_database),
         ("postgresql: an existing database", Needs::Long(postgresql::FILES), guide::existing_database),
         ("postgresql: faults of hosts", Needs::Long(postgresql::FILES), || faults::of_hosts("")),
@@ -144,6 +145,7 @@ fn untimed_tests() -> Vec<Test> {
         ("postgresql: a forced promotion", Needs::Long(postgresql::FILES), faults::forced),
         ("postgresql: two instances", Needs::Long(postgresql::FILES), faults::two_instances),
         ("postgresql: random faults", Needs::Long(postgresql::FILES), || postgresql::random::run(&[])),
+        ("postgresql 18: impostors", Needs::Long(postgresql::FILES_18), || faults::with_version_18(tls::impostors)),
         ("postgresql 18: faults of hosts", Needs::Long(postgresql::FILES_18), || {
             faults::with_version_18(faults::of_hosts)
         }),

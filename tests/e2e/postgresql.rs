@@ -6,6 +6,7 @@ pub mod faults;
 pub mod guide;
 pub mod hostile;
 pub mod random;
+pub mod tls;
 mod writer;
 
 pub use database::{FILES, FILES_18};

@@ -42,5 +42,7 @@ pub fn existing_database() -> Result<(), String> {
         hosts.run("alpha", &["paceline", "resource", "move", "db", "beta", "--wait"]).ok()
     });
     let result = result.and_then(|_| wait_for("two standbys", || primary_with(hosts, 2)));
-    result.and_then(|_| sql(hosts, "beta", "TABLE old")).map(drop).map_err(|error| format!("{error}\n{}", hosts.logs()))
+    let result = result.and_then(|_| sql(hosts, "beta", "SELECT current_setting('ssl_cert_file') FROM old"));
+    let certificate = result.map_err(|error| format!("{error}\n{}", hosts.logs()))?;
+    certificate.contains("snakeoil").then_some(()).ok_or(format!("Debian's certificate was replaced by {certificate}"))
 }

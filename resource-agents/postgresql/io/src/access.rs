@@ -1,7 +1,7 @@
-//! Access of the instances to each other: the password file, and the rules in `pg_hba.conf`.
+//! Access of the instances to each other: TLS, the password file, and the rules in `pg_hba.conf`.
 
 use super::query::ROLE;
-use super::settings::{Settings, cannot};
+use super::settings::{Settings, cannot, output};
 use super::{Result, directory, server};
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -13,6 +13,38 @@ pub(super) const LAST_RULE: &str = "host all,replication paceline all reject";
 
 /// End of a rule for a member.
 const MARK: &str = "# written by paceline";
+
+/// Parameters of each connection to another instance. The server must prove that it knows the role's verifier, within
+/// this TLS session, so its certificate needs no check. The last two ignore a `root.crt` and a Kerberos ticket.
+pub(super) const PROTECTION: &str =
+    "sslmode=require channel_binding=require sslrootcert=/dev/null/none gssencmode=disable";
+
+/// Returns the options with which the server offers TLS. Unless the operator has set it up, creates a new certificate.
+pub(super) fn prepare_tls(settings: &Settings) -> Result<Vec<String>> {
+    let mut options = vec!["--ssl=on".to_owned()];
+    if output(&mut server::command(settings, &["-C", "ssl"])).is_ok_and(|it| it.trim() == "off") {
+        let path = settings.work.join("server.pem");
+        let new =
+            rcgen::generate_simple_self_signed([]).map_err(|why| format!("cannot create a certificate: {why}"))?;
+        directory::replace_file(&path, &(new.cert.pem() + &new.signing_key.serialize_pem()))?;
+        options.extend(["cert", "key"].map(|name| format!("--ssl-{name}-file={}", path.display())));
+        // The files in these settings need not exist while TLS is off.
+        options.extend(["ca-file", "crl-file", "crl-dir", "dh-params-file"].map(|name| format!("--ssl-{name}=")));
+    }
+    Ok(options)
+}
+
+/// Adds the remedy to the error of a connection whose server has not proved its identity.
+pub(super) fn explain(why: String) -> String {
+    if !why.contains("channel binding") && !why.contains("authentication method requirement") {
+        return why;
+    }
+    // The status shows only the start of a long text.
+    let cause = why.rsplit("failed: ").next().unwrap_or_default();
+    format!(
+        "{cause}. There, the role {ROLE} needs scram-sha-256 in its first rule of pg_hba.conf, and for its password"
+    )
+}
 
 /// Creates the password file for the owner, in a directory that only the daemon's user can change.
 pub(super) fn write_password(settings: &Settings) -> Result {

@@ -1,5 +1,6 @@
 //! SQL of the agent.
 
+use super::access::PROTECTION;
 use super::peers::Endpoint;
 use super::psql::Psql;
 use super::settings::Settings;
@@ -19,7 +20,7 @@ const TIMEOUT: Option<Duration> = Some(Duration::from_secs(5));
 pub(super) fn connection_string(settings: &Settings, Endpoint { host, port }: &Endpoint, application: &str) -> String {
     format!(
         "host='{}' port={port} user={ROLE} passfile='{}' dbname=postgres application_name='{application}' connect_timeout=2 \
-         keepalives_idle=2 keepalives_interval=1 keepalives_count=3 {}",
+         keepalives_idle=2 keepalives_interval=1 keepalives_count=3 {PROTECTION} {}",
         host.replace(['\'', '\\', '\n'], ""),
         settings.password_file.display(),
         settings.authentication

@@ -2,7 +2,7 @@
 
 use super::peers::Endpoint;
 use super::settings::{Settings, cannot, error_in, output};
-use super::{Result, directory, processes, query};
+use super::{Result, access, directory, processes, query};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use postgresql::Nodes;
@@ -101,6 +101,7 @@ pub(super) fn start(
     on_exit: impl FnOnce() + Send + 'static,
 ) -> Result<JoinHandle<String>> {
     *processes::STARTED_IN.lock().expect("a panic ends the process") = directory::open(&settings.data).ok();
+    let options = [options, &access::prepare_tls(settings)?].concat();
     let child =
         command(settings, &[]).args(options).process_group(0).stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
     let (mut child, settings) = (child.map_err(cannot("start", &settings.data))?, settings.clone());

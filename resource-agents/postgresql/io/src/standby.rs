@@ -8,7 +8,7 @@ use super::query::{self, State};
 use super::relay::Call;
 use super::repair::Repair;
 use super::supervisor::{GRACE, Instance};
-use super::{Result, limits, server, wal};
+use super::{Result, access, limits, server, wal};
 use api::replication::ReplicationState;
 use postgresql::{Comparison, Data, History, Lsn, Position};
 use std::sync::{Arc, OnceLock};
@@ -371,7 +371,7 @@ fn are_standbys_ready(it: &Instance) -> bool {
 fn read_primary(it: &Instance) -> Result<query::PrimaryLog> {
     let (record, primary) = it.cluster.primary().ok_or("there is no primary")?;
     let log = query::read_primary_log(&it.settings, primary)
-        .map_err(|why| format!("cannot use the primary on {}: {why}", record.primary))?;
+        .map_err(|why| format!("cannot use the primary on {}: {}", record.primary, access::explain(why)))?;
     let is_recorded = (log.system, log.timeline) == (record.system, record.timeline);
     is_recorded.then_some(log).ok_or_else(|| format!("the server on {} is not the recorded primary", record.primary))
 }

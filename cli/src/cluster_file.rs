@@ -9,7 +9,7 @@ use config::{Config, MAX_FILE, ParsedFile, Problem, Severity, parse};
 use sandbox::adapt::ClusterText;
 use screens::render::problems::{count_problems, format_problems};
 use std::io::{Read, Write};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt, fchown};
+use std::os::unix::fs::{MetadataExt, fchown};
 use std::path::{Path, PathBuf};
 
 /// Name of the file `-` in messages.
@@ -138,18 +138,11 @@ fn print_problems(shown: &str, text: &str, found: &[Problem], output: &Output) {
 /// Replaces a file atomically: readers see either the old or the new text.
 pub(crate) fn replace_file(path: &Path, text: &str) -> std::io::Result<()> {
     let path = std::fs::canonicalize(path)?;
-    let mut beside = path.clone().into_os_string();
-    beside.push(format!(".{}.new", std::process::id()));
-    let beside = PathBuf::from(beside);
-    let written = (|| {
-        let metadata = std::fs::metadata(&path)?;
-        // The file can contain passwords.
-        let mut file = std::fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(&beside)?;
+    let metadata = std::fs::metadata(&path)?;
+    // The file can contain passwords.
+    membership_io::durable::write_with(&path, 0o600, |file| {
         fchown(&file, Some(metadata.uid()), Some(metadata.gid()))?;
         file.set_permissions(metadata.permissions())?;
-        file.write_all(text.as_bytes())?;
-        file.sync_all()?;
-        std::fs::rename(&beside, &path)
-    })();
-    written.inspect_err(|_| drop(std::fs::remove_file(&beside)))
+        file.write_all(text.as_bytes())
+    })
 }

@@ -3,8 +3,9 @@
 
 use anyhow::{Context, Result};
 use cib::{Blackout, ServicePlaces};
+use membership_io::durable;
 use std::fs::{self, File};
-use std::io::{self, Write};
+use std::io;
 use std::path::Path;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -90,13 +91,11 @@ fn update_file(path: &Path, file: Option<File>, services: &ServicePlaces, round:
         }
         return Ok(file);
     }
-    let temporary = path.with_extension("new");
-    let mut file = File::create(&temporary)?;
     // A file whose time stands still would report a false outage.
-    file.write_all(&serde_json::to_vec(services)?).and_then(|()| file.sync_all()).inspect_err(|_| delete_file(path))?;
-    fs::rename(temporary, path).map(|()| file)
+    durable::write(path, 0o644, serde_json::to_vec(services)?).inspect_err(|_| delete_file(path))?;
+    File::open(path)
 }
 
 fn delete_file(path: &Path) {
-    let _ = fs::remove_file(path).and_then(|()| File::open(path.with_file_name(""))?.sync_all());
+    let _ = durable::remove(path);
 }

@@ -376,7 +376,7 @@ mod tests {
         std::fs::create_dir(&path).unwrap();
         assert!(state.key.check_file(&me).is_some() && state.store(&dropped).is_err());
         std::fs::remove_dir(&path).unwrap();
-        resource_agents_io::SecretKey::generate().save(&path).unwrap();
+        std::fs::write(&path, resource_agents_io::SecretKey::generate().to_text().expose()).unwrap();
         assert_eq!(state.key.check_file(&me), None);
         assert_eq!(start().unwrap().unwrap().secrets, dropped.secrets);
         std::fs::remove_dir_all(&dir).unwrap();

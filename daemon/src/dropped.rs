@@ -4,9 +4,9 @@
 use api::risk::{Risk, RiskKind};
 use cib::Durable;
 use config::NodeId;
-use std::fs::{self, File, OpenOptions};
-use std::io::{BufRead, BufReader, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use membership_io::durable;
+use std::fs::{self, File};
+use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 
 /// Prefix of the lines at the top of a file that describe a dropped change.
@@ -37,15 +37,13 @@ impl DroppedChanges {
         }
         let last = last.clone().without_secret_values();
         let head: String = changes.iter().map(|it| format!("{PREFIX}{}\n", resource_agents::single_line(it))).collect();
-        fs::create_dir_all(&self.0)?;
+        durable::create_directory(&self.0, 0o777)?;
         for (extension, content) in [("json", last.to_json()), ("toml", head + &last.text)] {
             let path = self.0.join(format!("revision-{}-{:016x}.{extension}", last.revision, last.digest()));
             // The files contain passwords.
-            let mut file = OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(path)?;
-            file.write_all(content.as_bytes())?;
-            file.sync_all()?;
+            durable::write(&path, 0o600, content)?;
         }
-        File::open(&self.0)?.sync_all()
+        Ok(())
     }
 
     /// Returns the archived cluster files.

@@ -6,6 +6,7 @@ use anyhow::{Context, Result};
 use api::control::{ControlResponse, Refusal};
 use api::risk::{Risk, RiskKind};
 use config::{Config, NodeId, SecretId, SecretUser, SecretValue, SecretValues};
+use membership_io::durable;
 use resource_agents_io::{SecretKey, UsedSecret};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -36,7 +37,10 @@ impl HostKey {
     }
 
     pub fn seal(&self, secrets: &SecretValues) -> Result<String> {
-        let key = self.load(SecretKey::load_or_create);
+        let key = self.load(|path| match SecretKey::load(path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => save_key(path, SecretKey::generate()),
+            loaded => loaded,
+        });
         Ok(key.with_context(|| format!("cannot encrypt the secrets with {}", self.path.display()))?.seal(secrets))
     }
 
@@ -67,11 +71,15 @@ impl HostKey {
 
     fn restore(&self, key: &SecretKey) -> io::Result<()> {
         if !SecretKey::load(&self.path).is_ok_and(|stored| stored == *key) {
-            key.save(&self.path)?;
+            save_key(&self.path, key.clone())?;
             tracing::warn!("{} was lost or changed; it has the key of this host again", self.path.display());
         }
         Ok(())
     }
+}
+
+fn save_key(path: &Path, key: SecretKey) -> io::Result<SecretKey> {
+    durable::write(path, 0o600, format!("{}\n", key.to_text().expose())).map(|()| key)
 }
 
 /// Secrets that the programs of this host get. The values that resources had are kept for masking, also on the disk:
@@ -94,12 +102,7 @@ impl ProvidedSecrets {
             Vec::from_iter(stored.iter().flatten().filter_map(|(_, it)| serde_json::from_str(it.expose()).ok()));
         resource_agents_io::provide_secrets(&SecretValues::new(), &earlier);
         let (writer, queue) = channel();
-        let write = move |values| -> Result<()> {
-            let new = path.with_extension("new");
-            fs::write(&new, key.seal(&values)?)?;
-            fs::File::open(&new)?.sync_all()?;
-            Ok(fs::rename(&new, &path)?)
-        };
+        let write = move |values| -> Result<()> { Ok(durable::write(&path, 0o600, key.seal(&values)?)?) };
         let warn = |error| tracing::warn!("the next daemon cannot mask the earlier values of secrets: {error:#}");
         let thread = std::thread::Builder::new().name("secrets".to_owned());
         thread.spawn(move || queue.into_iter().for_each(|values| write(values).unwrap_or_else(warn)))?;

@@ -9,7 +9,7 @@ use crate::secrets::HostKey;
 use anyhow::{Context, Result};
 use api::{Founding, FoundingMark};
 use cib::{Durable, Generation};
-use std::fs::{self, File};
+use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
@@ -110,10 +110,7 @@ fn read_mark(keys_directory: &Path) -> Result<Option<FoundingMark>> {
 /// Deletes the founding mark, if there is one. Logs a failure.
 pub fn delete_mark(keys_directory: &Path) {
     let path = keys_directory.join(FoundingMark::FILE);
-    // On a read-only file system, even the deletion of a missing file fails.
-    if path.exists()
-        && let Err(error) = fs::remove_file(&path).and_then(|()| File::open(keys_directory)?.sync_all())
-    {
+    if let Err(error) = membership_io::durable::remove(&path) {
         tracing::warn!(
             "cannot delete {}: {error}. Delete it by hand: with this file, a node that loses its state may start a \
              second cluster",

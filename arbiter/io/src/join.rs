@@ -36,6 +36,7 @@ fn start_service(socket: &Path) -> Result<SocketAddr> {
     if send_request(socket, "status")?.is_none() {
         let started = Command::new("systemctl").args(["enable", "--quiet", "--now", "paceline-arbiter"]).status();
         ensure!(started.is_ok_and(|it| it.success()), "cannot start the service; first run: paceline-arbiter serve");
+        membership_io::durable::sync_enabled_units().context("cannot enable the service")?;
     }
     let began = Instant::now();
     while began.elapsed() < START_TIMEOUT {

@@ -13,18 +13,17 @@ use arbiter::{Fingerprint, VoteGrant};
 use certificates::{Certificate, Objection, Role, TrustList};
 use config::{NodeId, format_fingerprint, parse_fingerprint};
 use membership_io::{
-    Authority, Identity, IdentityError, Peer, cluster_id, read_trust_list, save_trust_list, verify_chain,
+    Authority, Identity, IdentityError, Peer, cluster_id, durable, read_trust_list, save_trust_list, verify_chain,
 };
 use nix::unistd::{setfsgid, setfsuid};
 use rustls::pki_types::CertificateDer;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, RwLock};
+use std::{fs, io};
 
 /// Maximum number of clusters that can be added to one arbiter.
 const MAX_CLUSTERS: usize = 1000;
@@ -115,7 +114,10 @@ impl Registry {
             )));
         }
         let me = NodeId::new("arbiter").expect("a valid name");
-        Authority::create("arbiter")?.issue(&me)?.save(&keys)?;
+        // The directory gets its name when it is complete, so that an interrupted command can run again.
+        let new = keys.with_extension("new");
+        Authority::create("arbiter")?.issue(&me)?.save(&new)?;
+        durable::rename(&new, &keys).map_err(|source| RegistryError::File { what: "write", path: keys, source })?;
         self.fingerprint()
     }
 
@@ -175,11 +177,8 @@ impl Registry {
         // The directory is renamed first. Otherwise, a grant that the service stores at this moment could remain for a
         // later cluster of the same name.
         let aside = self.cluster_directory(&format!(".{name}.removed"));
-        let removed = (|| {
-            membership_io::ignore_missing(fs::remove_dir_all(&aside))?;
-            fs::rename(&directory, &aside)?;
-            fs::remove_dir_all(&aside)
-        })();
+        let removed = durable::remove(&aside).and_then(|()| durable::rename(&directory, &aside));
+        let removed = removed.and_then(|()| durable::remove(&aside));
         removed.map_err(|source| RegistryError::File { what: "remove", path: directory, source })
     }
 
@@ -355,15 +354,7 @@ fn read_file(path: &Path) -> Result<Vec<u8>, RegistryError> {
 /// Replaces a file atomically: after a power failure, it has the old or the new content.
 fn replace_file(directory: &Path, name: &str, content: &[u8]) -> Result<(), RegistryError> {
     let path = directory.join(name);
-    let beside = directory.join(format!(".{name}.new"));
-    let written = (|| {
-        let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o644).open(&beside)?;
-        file.write_all(content)?;
-        file.sync_all()?;
-        fs::rename(&beside, &path)?;
-        File::open(directory)?.sync_all()
-    })();
-    written.map_err(|source| RegistryError::File { what: "write", path, source })
+    durable::write(&path, 0o644, content).map_err(|source| RegistryError::File { what: "write", path, source })
 }
 
 #[cfg(test)]

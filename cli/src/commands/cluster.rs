@@ -199,10 +199,10 @@ fn make_bundle(file: &Path, out: PathBuf, how: RunOptions, context: &Context<'_>
         let role = Role::in_config(config, node);
         authority.issue_as(node, role).and_then(|issued| issued.save(&home.join("keys"))).map_err(keys)?;
         if role == Role::Member {
-            write_private_file(&home.join("keys").join(FoundingMark::FILE), &FoundingMark::default().to_json())?;
+            write_private_file(&home.join("keys").join(FoundingMark::FILE), FoundingMark::default().to_json())?;
         }
         write_private_file(&home.join("cluster.toml"), if config.is_remote(node) { &for_remote } else { &file.text })?;
-        write_private_file(&home.join("local.toml"), &local_file(node.as_str()))?;
+        write_private_file(&home.join("local.toml"), local_file(node.as_str()))?;
     }
     let shown = out.display();
     let names: Vec<&str> = config.nodes.keys().map(|node| node.as_str()).collect();

@@ -3,10 +3,10 @@
 use super::question::Subject;
 use super::run_options::RunOptions;
 use client::{Client, Failure};
+use membership_io::durable;
 use nix::unistd::{AccessFlags, access};
-use std::fs;
-use std::io::{self, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
+use std::io;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 /// Fails unless this user can create files in a directory, which may still have to be created.
@@ -31,27 +31,20 @@ pub(super) fn confirm_path(path: &Path, how: RunOptions, client: &mut Client) ->
     }
 }
 
-/// Lets `create` write a new file, which gets this path once it is complete. After an error, an old file is unchanged.
-pub(super) fn write_atomically(path: &Path, create: impl FnOnce(&Path) -> io::Result<()>) -> Result<(), Failure> {
-    let new = path.with_extension(format!("{}.new", std::process::id()));
-    create(&new).and_then(|()| fs::rename(&new, path)).map_err(|error| {
-        // The file may not exist yet.
-        let _ = fs::remove_file(&new);
-        Failure::cannot("write", path, error)
-    })
-}
-
 /// Creates a file that only its owner can read, because it can contain passwords. Fails if the file exists.
-pub(super) fn create_file(path: &Path, text: &str) -> io::Result<()> {
-    fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?.write_all(text.as_bytes())
+pub(super) fn create_file(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
+    if path.symlink_metadata().is_ok() {
+        return Err(nix::errno::Errno::EEXIST.into());
+    }
+    durable::write(path, 0o600, content)
 }
 
 /// Writes a file that only its owner can read. An old file is not reused: another user can have it open.
-pub(super) fn write_private_file(path: &Path, text: &str) -> Result<(), Failure> {
+pub(super) fn write_private_file(path: &Path, content: impl AsRef<[u8]>) -> Result<(), Failure> {
     if path.symlink_metadata().is_ok_and(|old| !old.is_file()) {
         return Err(Failure::cannot("replace", path, "it is not a regular file"));
     }
-    write_atomically(path, |new| create_file(new, text))
+    durable::write(path, 0o600, content).map_err(|error| Failure::cannot("write", path, error))
 }
 
 /// Returns `true` for a file of another user in a directory that all users can write to, such as `/tmp`.
@@ -62,8 +55,7 @@ pub(super) fn is_planted(path: &Path) -> bool {
 
 /// Creates a directory that only its owner can use. Accepts an old one if other users cannot write to it.
 pub(super) fn create_private_dir(dir: &Path) -> Result<(), Failure> {
-    let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(dir);
-    created.map_err(|error| Failure::cannot("create the directory", dir, error))?;
+    durable::create_directory(dir, 0o700).map_err(|error| Failure::cannot("create the directory", dir, error))?;
     if !client::sandbox::is_trusted(dir) {
         return Err(Failure::cannot("use", dir, "other users can write to it").hint("name a new directory"));
     }
@@ -73,6 +65,7 @@ pub(super) fn create_private_dir(dir: &Path) -> Result<(), Failure> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::fs;
     use std::os::unix::fs::{PermissionsExt, symlink};
 
     #[test]
@@ -83,6 +76,7 @@ mod tests {
         let reader = fs::File::open(&old).unwrap();
         symlink(&old, &link).unwrap();
         assert!(write_private_file(&link, "secret").is_err());
+        assert!(create_file(&old, "secret").is_err());
         write_private_file(&old, "secret").unwrap();
         assert_eq!((io::read_to_string(reader).unwrap().as_str(), old.metadata().unwrap().mode() & 0o777), ("", 0o600));
         create_private_dir(&shared).unwrap();

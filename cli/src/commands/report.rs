@@ -3,18 +3,18 @@
 mod secrets;
 
 use super::Context;
+use super::new_file::create_file;
 use super::period::PeriodOptions;
 use api::audit::AuditRecord;
 use api::control::ControlResponse;
 use api::query::{Decision, LogQuery, Period};
-use client::archive::Writer;
+use client::archive::pack;
 use client::report::{AUDIT_FILE, DECISIONS_FILE, EVENTS_FILE, REPLY_FILES, decision_file};
 use client::{Client, Collected, Exit, Failure, NodeLog, REPLY_TIMEOUT, wall_ms};
 use jiff::Timestamp;
 use secrets::Secrets;
 use serde::Serialize;
 use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
@@ -83,7 +83,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 
     let folder = format!("paceline-report-{node}-{}", wall_ms() / 1000);
     let path = args.out.clone().unwrap_or_else(|| format!("{folder}.tar.gz").into());
-    write_archive(&path, &folder, &files).map_err(|error| {
+    pack(&folder, &files).and_then(|archive| create_file(&path, archive)).map_err(|error| {
         let failure = Failure::cannot("write the report", &path, &error);
         failure.hint("specify a new file with --out")
     })?;
@@ -211,17 +211,6 @@ impl ReportData {
         self.missing.extend(list.silent.values().map(|why| format!("a part of {name}: {why}")));
         self.missing.extend(list.is_cut.then(|| format!("{name} before its last {OTHER_LINES} entries")));
     }
-}
-
-fn write_archive(path: &Path, folder: &str, files: &Files) -> io::Result<()> {
-    let mut writer = Writer::create(path, folder)?;
-    let written = files.iter().try_for_each(|(name, content)| writer.add(name, content));
-    let written = written.and_then(|()| writer.finish());
-    if written.is_err() {
-        // An incomplete report is useless.
-        let _ = fs::remove_file(path);
-    }
-    written
 }
 
 /// Reads the log of the daemon.

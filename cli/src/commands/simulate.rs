@@ -63,5 +63,5 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 
 fn save_situation(path: &Path, situation: &Situation) -> Result<(), Failure> {
     // The situation contains passwords.
-    write_private_file(path, &serde_json::to_string(situation).map_err(|error| Failure::cannot("write", path, error))?)
+    write_private_file(path, serde_json::to_string(situation).map_err(|error| Failure::cannot("write", path, error))?)
 }

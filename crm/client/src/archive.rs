@@ -1,45 +1,28 @@
-//! Compressed tar archives for reports and backups. Only the owner can read them.
+//! Compressed tar archives for reports and backups.
 
 use crate::wall_ms;
 use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 use std::collections::BTreeMap;
-use std::fs::{File, OpenOptions};
+use std::fs::File;
 use std::io::{self, Read};
-use std::os::unix::fs::OpenOptionsExt;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// Maximum size of an unpacked archive, in bytes.
 pub(crate) const MAX_ARCHIVE_SIZE: u64 = 512 * 1024 * 1024;
 
-/// Archive that is being written.
-pub struct Writer {
-    archive: tar::Builder<GzEncoder<File>>,
-    folder: PathBuf,
-}
-
-impl Writer {
-    /// Creates an archive in a new file. All its files are in the directory `folder`.
-    pub fn create(path: &Path, folder: &str) -> io::Result<Writer> {
-        let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
-        let archive = tar::Builder::new(GzEncoder::new(file, Compression::default()));
-        Ok(Writer { archive, folder: folder.into() })
-    }
-
-    /// Adds a file to the archive.
-    pub fn add(&mut self, name: &str, content: &[u8]) -> io::Result<()> {
+/// Returns an archive that has these files, by name, in the directory `folder`.
+pub fn pack(folder: &str, files: &[(impl AsRef<Path>, Vec<u8>)]) -> io::Result<Vec<u8>> {
+    let mut archive = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::default()));
+    for (name, content) in files {
         let mut header = tar::Header::new_gnu();
         header.set_size(content.len() as u64);
         header.set_mode(0o600);
         header.set_mtime(wall_ms() / 1000);
-        self.archive.append_data(&mut header, self.folder.join(name), content)
+        archive.append_data(&mut header, Path::new(folder).join(name), content.as_slice())?;
     }
-
-    /// Completes the archive and flushes it to the disk.
-    pub fn finish(self) -> io::Result<()> {
-        self.archive.into_inner()?.finish()?.sync_all()
-    }
+    archive.into_inner()?.finish()
 }
 
 /// Returns the files of an archive by name, without their directory.

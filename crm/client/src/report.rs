@@ -114,7 +114,7 @@ impl Report {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::archive::Writer;
+    use crate::archive::pack;
 
     #[test]
     fn a_report_answers_what_the_daemon_had_answered() {
@@ -122,11 +122,9 @@ mod tests {
         let path = home.path().join("report.tar.gz");
         let answer = ControlResponse::Invalid { problems: Vec::new() };
         let event = r#"{"response":"event","wall_ms":1,"kind":"alert","subject":null,"text":"one"}"#;
-        let mut writer = Writer::create(&path, "folder").unwrap();
-        writer.add("ring.json", &serde_json::to_vec(&answer).unwrap()).unwrap();
-        writer.add(EVENTS_FILE, format!("{event}\ntorn{event}\n").as_bytes()).unwrap();
-        writer.finish().unwrap();
-        assert!(Writer::create(&path, "folder").is_err(), "no file is replaced");
+        let events = format!("{event}\ntorn{event}\n").into_bytes();
+        let files = [("ring.json", serde_json::to_vec(&answer).unwrap()), (EVENTS_FILE, events)];
+        std::fs::write(&path, pack("folder", &files).unwrap()).unwrap();
         let report = Report::read(&path).unwrap();
         assert_eq!(report.replies(&ControlRequest::Ring).unwrap(), [answer]);
         assert_eq!(report.replies(&ControlRequest::StoredEvents).unwrap().len(), 2);

@@ -5,6 +5,7 @@
 //! [`RingEvent`]s; [`RingHandle`] sends messages.
 
 mod address;
+pub mod durable;
 mod event;
 #[doc(hidden)]
 pub mod fuzzing;

@@ -5,9 +5,8 @@ use base64::engine::general_purpose::STANDARD;
 use config::{SecretValue, SecretValues};
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use ring::rand::{SecureRandom, SystemRandom};
-use std::fs::{self, File};
-use std::io::{self, ErrorKind, Read, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs::File;
+use std::io::{self, Read};
 use std::path::Path;
 
 /// Name of the format, which is authenticated with the content.
@@ -57,34 +56,6 @@ impl SecretKey {
     /// Fails if the file cannot be read, or contains no key.
     pub fn load(path: &Path) -> io::Result<SecretKey> {
         SecretKey::parse(&io::read_to_string(File::open(path)?.take(MAX_FILE))?)
-    }
-
-    /// Like [`SecretKey::load`], but creates a missing file, and waits until it is on the disk.
-    ///
-    /// # Errors
-    /// Fails if the file cannot be read or written.
-    pub fn load_or_create(path: &Path) -> io::Result<SecretKey> {
-        match SecretKey::load(path) {
-            Err(error) if error.kind() == ErrorKind::NotFound => {}
-            loaded => return loaded,
-        }
-        let key = SecretKey::generate();
-        key.save(path).map(|()| key)
-    }
-
-    /// Replaces a file with this key, and waits until it is on the disk.
-    ///
-    /// # Errors
-    /// Fails if the file cannot be written.
-    pub fn save(&self, path: &Path) -> io::Result<()> {
-        let new = path.with_added_extension("new");
-        // Only an interrupted attempt leaves this file.
-        let _ = fs::remove_file(&new);
-        let mut file = File::options().write(true).create_new(true).mode(0o600).open(&new)?;
-        writeln!(file, "{}", self.to_text().expose())?;
-        file.sync_all()?;
-        fs::rename(&new, path)?;
-        File::open(path.with_file_name("."))?.sync_all()
     }
 
     fn cipher(&self) -> LessSafeKey {

@@ -4,17 +4,17 @@
 use super::machine::HostOptions;
 use super::{create_private_dir, write_private_file};
 use crate::commands::Context;
-use crate::commands::new_file::{confirm_path, is_planted, write_atomically};
+use crate::commands::new_file::{confirm_path, is_planted};
 use crate::commands::question::{Subject, host_name};
 use crate::commands::run_options::RunOptions;
 use crate::commands::secret::{request_secrets, request_values};
 use api::control::{ControlRequest, ControlResponse};
 use api::{Founding, FoundingMark};
 use certificates::Role;
-use client::archive::{Writer, unpack};
+use client::archive::{pack, unpack};
 use client::{Failure, REPLY_TIMEOUT};
 use config::SecretValues;
-use membership_io::Authority;
+use membership_io::{Authority, durable};
 use resource_agents_io::SecretKey;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -86,16 +86,15 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
     // A secret may have been set since.
     check_key(args, !secrets.is_empty())?;
     mark.secrets = args.key.as_deref().map(|key| seal_secrets(key, &secrets)).transpose()?.flatten();
-    write_atomically(&args.file, |path| {
-        let mut archive = Writer::create(path, "paceline-backup")?;
-        archive.add(CLUSTER_FILE, text.as_bytes())?;
-        archive.add(FoundingMark::FILE, mark.to_json().as_bytes())?;
-        archive.add(TRUST_LIST, &serde_json::to_vec(&trust)?)?;
+    let create_archive = || {
+        let mut files = vec![(CLUSTER_FILE, text.into_bytes()), (FoundingMark::FILE, mark.to_json().into_bytes())];
+        files.push((TRUST_LIST, serde_json::to_vec(&trust)?));
         for name in AUTHORITY_FILES {
-            archive.add(name, &fs::read(args.ca.join(name))?)?;
+            files.push((name, fs::read(args.ca.join(name))?));
         }
-        archive.finish()
-    })?;
+        pack("paceline-backup", &files)
+    };
+    write_private_file(&args.file, create_archive().map_err(|error| Failure::cannot("write", &args.file, error))?)?;
     context.output.print(&format!(
         "{shown} contains the cluster file and the key of the certificate authority. Anyone who has it can join the \
          cluster and read its passwords: keep it in a safe place that is not on a node.\nIt has no overrides: after a \
@@ -129,7 +128,10 @@ fn check_key(args: &Backup, has_secrets: bool) -> Result<(), Failure> {
 
 /// Encrypts the secrets, if there are any, with the key in this file. Creates a missing file.
 fn seal_secrets(key: &Path, secrets: &SecretValues) -> Result<Option<String>, Failure> {
-    let key = SecretKey::load_or_create(key).map_err(|error| Failure::cannot("use", key, error))?;
+    if !key.exists() {
+        write_private_file(key, format!("{}\n", SecretKey::generate().to_text().expose()))?;
+    }
+    let key = SecretKey::load(key).map_err(|error| Failure::cannot("use", key, error))?;
     Ok((!secrets.is_empty()).then(|| key.seal(secrets)))
 }
 
@@ -197,7 +199,7 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     let directory = machine.directory.join("ca");
     let authority = restore_authority(&directory, &files)?.with_validity(config.cluster.certificate_validity);
     if !with_authority {
-        fs::remove_dir_all(&directory).map_err(|error| {
+        durable::remove(&directory).map_err(|error| {
             Failure::refused(format!(
                 "cannot delete the key of the certificate authority: delete {} by hand",
                 directory.display()

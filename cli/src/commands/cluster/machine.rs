@@ -9,7 +9,7 @@ use crate::commands::{Context, doctor};
 use api::FoundingMark;
 use client::{Client, Failure};
 use config::NodeId;
-use membership_io::KeyFiles;
+use membership_io::{KeyFiles, durable};
 use std::net::{IpAddr, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -78,8 +78,10 @@ impl HostOptions {
         if !local.exists() {
             return Ok(());
         }
-        Err(Failure::refused(format!("this host already belongs to a cluster: {} exists", local.display()))
-            .hint("to leave that cluster for good: paceline cluster destroy"))
+        Err(Failure::refused(format!("this host already belongs to a cluster: {} exists", local.display())).hint(
+            "if its setup was interrupted: systemctl enable --now pacelined; to leave that cluster for good, or to \
+             begin again: paceline cluster destroy",
+        ))
     }
 
     /// Runs the checks of `paceline doctor` for this host, and prints the problems. Refuses a host on which the daemon
@@ -115,16 +117,13 @@ impl HostOptions {
         keys.save(&self.directory.join("keys")).map_err(kept)?;
         let path = self.directory.join("keys").join(FoundingMark::FILE);
         match mark {
-            Some(mark) => write_private_file(&path, &mark.to_json())?,
+            Some(mark) => write_private_file(&path, mark.to_json())?,
             // An interrupted `cluster init` may have left one.
-            None if path.exists() => {
-                std::fs::remove_file(&path).map_err(|error| Failure::cannot("delete", &path, error))?
-            }
-            None => {}
+            None => durable::remove(&path).map_err(|error| Failure::cannot("delete", &path, error))?,
         }
         write_private_file(&self.directory.join("cluster.toml"), cluster)?;
         // Written last: with this file, the host belongs to the cluster.
-        write_private_file(&self.directory.join("local.toml"), &local_file(node.as_str()))
+        write_private_file(&self.directory.join("local.toml"), local_file(node.as_str()))
     }
 
     fn starts_daemon(&self) -> bool {

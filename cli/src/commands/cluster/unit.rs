@@ -9,6 +9,7 @@ use api::join_names;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, Summary};
 use client::{Client, Failure};
 use config::NodeId;
+use membership_io::durable;
 use nix::poll::{PollFd, PollFlags};
 use screens::render::plan::NO_QUORUM;
 use std::collections::BTreeSet;
@@ -53,6 +54,9 @@ pub(crate) struct Destroy {
 pub(super) fn systemctl(words: &[&str]) -> Result<(), Failure> {
     let called = Program::new("systemctl").args(words).arg(UNIT).output();
     let called = called.map_err(|error| Failure::refused("cannot run systemctl").because(error))?;
+    if matches!(words, ["enable" | "disable", ..]) {
+        durable::sync_enabled_units().map_err(|error| Failure::refused("cannot sync the unit").because(error))?;
+    }
     if called.status.success() {
         return Ok(());
     }
@@ -280,10 +284,9 @@ pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), 
         subject.confirm_by_text(&danger, "the name of the host", host, "this host stays in its cluster")?;
     }
     systemctl(&["disable", "--now"])?;
-    for directory in [args.directory.as_path(), Path::new(STATE)] {
-        membership_io::ignore_missing(std::fs::remove_dir_all(directory))
-            .map_err(|error| Failure::cannot("remove", directory, error))?;
-    }
+    // The state is deleted first: with its other files, an interrupted command can run again.
+    let remove = |directory| durable::remove(directory).map_err(|error| Failure::cannot("remove", directory, error));
+    remove(Path::new(STATE)).and(remove(&args.directory))?;
     context.output.line(&format!("{host} no longer belongs to a cluster"));
     Ok(())
 }

@@ -135,7 +135,7 @@ impl Authority {
     /// [`IdentityError::Write`].
     pub fn delete(dir: &Path) -> Result<(), IdentityError> {
         for path in [CA_KEY, CA_CERTIFICATE].map(|name| dir.join(name)) {
-            std::fs::remove_file(&path).map_err(|source| IdentityError::Write { path, source })?;
+            crate::durable::remove(&path).map_err(|source| IdentityError::Write { path, source })?;
         }
         // This fails if an operator keeps other files there.
         let _ = std::fs::remove_dir(dir);

@@ -1,10 +1,9 @@
-//! Reads and writes key files. They are written under another name, synced and renamed: no reader sees half a file.
+//! Reads and writes key files.
 
 use super::*;
+use crate::durable;
 use rustls::pki_types::pem::PemObject;
-use std::fs::{self, File, OpenOptions};
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs;
 
 /// Reads a whole file. Key files are small; larger files are refused.
 pub(super) fn read_file(path: &Path, what: &'static str) -> Result<Vec<u8>, IdentityError> {
@@ -46,16 +45,6 @@ pub(super) fn read_certificates(
 /// Writes `name` in `dir` with these permissions. Readers see either the old file or the new one.
 pub(super) fn write_file(dir: &Path, name: &str, content: &[u8], mode: u32) -> Result<(), IdentityError> {
     let path = dir.join(name);
-    let beside = dir.join(format!(".{name}.new"));
-    let written = (|| {
-        fs::create_dir_all(dir)?;
-        crate::ignore_missing(fs::remove_file(&beside))?;
-        // Created with its final mode: a key is never readable by others, not even for a moment.
-        let mut file = OpenOptions::new().write(true).create_new(true).mode(mode).open(&beside)?;
-        file.write_all(content)?;
-        file.sync_all()?;
-        fs::rename(&beside, &path)?;
-        File::open(dir)?.sync_all()
-    })();
+    let written = durable::create_directory(dir, 0o777).and_then(|()| durable::write(&path, mode, content));
     written.map_err(|source| IdentityError::Write { path, source })
 }

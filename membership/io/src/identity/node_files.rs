@@ -36,7 +36,7 @@ impl KeyFiles {
         write_file(dir, NODE_KEY, self.key.as_bytes(), 0o600)?;
         write_file(dir, NODE_CERTIFICATE, self.certificate.as_bytes(), 0o644)?;
         let path = dir.join(NEXT_KEY);
-        std::fs::remove_file(&path).map_err(|source| IdentityError::Write { path, source })
+        crate::durable::remove(&path).map_err(|source| IdentityError::Write { path, source })
     }
 
     /// Returns `true` if `other` is a later certificate of the same node and cluster.

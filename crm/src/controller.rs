@@ -192,7 +192,7 @@ pub(crate) struct Controller {
     is_leaving: bool,
     /// Version on this node's disk.
     stored: Generation,
-    repair: Option<repair::Repair>,
+    repairs: Vec<repair::Repair>,
     outputs: Vec<ControllerOutput>,
 }
 
@@ -214,7 +214,7 @@ impl Controller {
             is_dismissed: cib.durable.generation == Generation::default() && cib.durable.removals.contains_key(&me),
             is_leaving: false,
             stored: cib.durable.generation,
-            repair: None,
+            repairs: Vec::new(),
             me,
             incarnation,
             release,
@@ -776,7 +776,7 @@ impl Controller {
         let answers = self.acknowledge.expire_clients(now);
         self.push_responses(answers);
         self.expire_inquiry(now);
-        self.expire_repair(now);
+        self.expire_repairs(now);
         self.exclude_late(now);
     }
 

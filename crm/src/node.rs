@@ -265,6 +265,12 @@ impl Node {
         self.member.cib()
     }
 
+    /// Returns the secrets that the programs of this node get. Those of fence devices may not be stored yet.
+    #[must_use]
+    pub fn provided_secrets(&self) -> &std::sync::Arc<config::SecretValues> {
+        self.member.controller.provided_secrets()
+    }
+
     /// Returns the current view. Once it is synchronised, excluded members are left out.
     #[must_use]
     pub fn view(&self) -> Option<&View> {

@@ -479,7 +479,7 @@ impl EventLoop {
 
     /// Runs one action. Returns `Some` if the node stops.
     fn run_effect(&mut self, effect: Effect) -> Result<Option<RunEnd>> {
-        self.host.secrets.replace(&self.node.cib().durable.secrets, &self.node.cib().config);
+        self.host.secrets.replace(self.node.provided_secrets(), &self.node.cib().config);
         match effect {
             Effect::Multicast(message) => self.ring.multicast(message),
             Effect::Reserve(config) => self.ring.reserve(&config, self.node.cib().durable.protocol),

@@ -163,6 +163,8 @@ struct RequestState {
     since: Instant,
     /// Time at which this node began to wait for the target's reply to an earlier confirmation.
     doubted_since: Option<Instant>,
+    /// Number of the attempt that needs no pause, because a device or its secret has changed after the last failure.
+    repaired_for: Option<u32>,
     phase: AttemptPhase,
 }
 
@@ -229,11 +231,15 @@ impl Fencer {
         match input {
             Input::Configured(config) => {
                 self.descriptions.update_agents(&config);
+                if self.config.as_ref().is_some_and(|old| old.devices != config.devices) {
+                    self.end_retry_pauses();
+                }
                 self.config = Some(config);
                 self.restart_checks(now, &mut out);
             }
             Input::SecretChanged(devices) => {
                 self.checks.end_login_pauses(&devices);
+                self.end_retry_pauses();
                 self.restart_checks(now, &mut out);
             }
             Input::Situation(Situation { open, candidates, online, is_syncing, ended, wrong, doubtful, on_calls }) => {
@@ -336,7 +342,13 @@ impl Fencer {
                     RequestState { request, ..case }
                 }
                 Some(case) => RequestState { request, since: now, doubted_since: None, ..case },
-                None => RequestState { request, since: now, doubted_since: None, phase: AttemptPhase::Watching },
+                None => RequestState {
+                    request,
+                    since: now,
+                    doubted_since: None,
+                    repaired_for: None,
+                    phase: AttemptPhase::Watching,
+                },
             };
             if let AttemptPhase::Reported(attempt) = &case.phase
                 && regrouped
@@ -351,6 +363,10 @@ impl Fencer {
             self.checks.abort_checks(now, |_| true, out);
         }
         before.values().for_each(|closed| kill_attempt(&closed.phase, out));
+    }
+
+    fn end_retry_pauses(&mut self) {
+        self.cases.values_mut().for_each(|case| case.repaired_for = Some(case.request.failed_attempts));
     }
 
     /// Updates the phase of a request, and starts an attempt that is due.
@@ -383,6 +399,7 @@ impl Fencer {
                 Some(assigned) if number == 0 => {
                     AttemptPhase::Pausing { until: case.since + case.request.head_start.max(assigned.pause) }
                 }
+                Some(_) if case.repaired_for == Some(number) => AttemptPhase::Pausing { until: now },
                 Some(assigned) => AttemptPhase::Pausing { until: case.since + assigned.pause },
                 None => AttemptPhase::Watching,
             };

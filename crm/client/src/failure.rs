@@ -92,7 +92,8 @@ impl Failure {
             }
             ControlResponse::Invalid { problems } => {
                 let mut failure = Failure::refused("the cluster file is invalid");
-                failure.causes.extend(problems.iter().map(|p| format!("line {}: {}", p.line, p.message)));
+                let errors = problems.iter().filter(|it| it.severity == config::Severity::Error);
+                failure.causes.extend(errors.map(|p| format!("line {}: {}", p.line, p.message)));
                 failure
             }
             other => {

@@ -32,7 +32,7 @@ impl Controller {
             self.begin_quorum();
             self.record_progress();
             self.store_content();
-            self.submit_repair();
+            self.submit_repairs();
         }
         begins
     }

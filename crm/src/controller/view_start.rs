@@ -46,7 +46,7 @@ impl Controller {
             own: NodeStatus { release, leaving, has_said_goodbye: self.is_leaving, ..own },
         };
         self.drop_inquiry();
-        self.drop_repair();
+        self.drop_repairs();
         self.phase = ControllerPhase::Syncing(Syncing::new(view, now.at));
         self.bad = 0;
         self.outputs.push(ControllerOutput::Broken);

@@ -47,9 +47,8 @@ impl Node {
             | ControlRequest::RunJob { .. }
             | ControlRequest::ResetJob { .. }
             | ControlRequest::SuspendJob { .. }
-            | ControlRequest::Revoke(_) => {
-                changes::checked_change(member, now, client, request).and_then(|it| member.submit(now, client, it))
-            }
+            | ControlRequest::Revoke(_) => changes::checked_change(member, now, client, request)
+                .and_then(|it| changes::submit_checked(member, now, client, it)),
             ControlRequest::SwitchOn { ref node } => changes::checked_change(member, now, client, request.clone())
                 .and_then(|it| member.submit(now, client, it))
                 .inspect(|_| member.record_request(now, client, node, "power")),

@@ -94,7 +94,7 @@ pub fn two_runs() -> Result<(), String> {
     expect_in_no_file(&hosts, &NODES, PASSWORD)
 }
 
-/// The active file has `two-node`, so it does not allow a third member.
+/// The active file has `two-node`, which the third member ends.
 pub fn third_member() -> Result<(), String> {
     let hosts = empty_hosts()?;
     let write = |name, text: String| fs::write(hosts.directory.join(name), text).map_err(|error| error.to_string());

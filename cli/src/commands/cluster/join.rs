@@ -181,6 +181,9 @@ fn admit_host(
                 return Err(Failure::refused(format!("{why}: paceline cluster invite --remote {node}")));
             }
             client.request_change(&ControlRequest::apply(file.clone(), Some(base)))?;
+            if config.quorum.two_node && !is_remote {
+                context.output.line(&format!("`two-node` is removed: until {node} votes, both other nodes must run"));
+            }
         }
         // A new name may be that of a node which was removed with `apply`.
         client.request_change(&ControlRequest::ChangeKeys { change: KeyChange::Invited(node.clone(), serial.0) })?;
@@ -280,8 +283,8 @@ pub(super) fn parse_document(text: &str) -> Result<DocumentMut, Failure> {
     text.parse().map_err(|error| Failure::refused("the active configuration is not valid TOML").because(error))
 }
 
-/// Returns the cluster file with an additional node, and otherwise unchanged. The new node has no vote at first,
-/// because a host that never joins would cost the others their quorum.
+/// Returns the cluster file with an additional node. A member ends `two-node`. It has no vote at first, because a host
+/// that never joins would cost the others their quorum.
 fn with_node(text: &str, node: &NodeId, address: IpAddr, is_remote: bool) -> Result<String, Failure> {
     let mut document = parse_document(text)?;
     let nodes = document.entry("nodes").or_insert_with(|| {
@@ -299,6 +302,9 @@ fn with_node(text: &str, node: &NodeId, address: IpAddr, is_remote: bool) -> Res
         table.insert("votes", value(0));
     }
     nodes.insert(node.as_str(), Item::Table(table));
+    if let Some(quorum) = document.get_mut("quorum").and_then(Item::as_table_like_mut).filter(|_| !is_remote) {
+        quorum.remove("two-node");
+    }
     Ok(document.to_string())
 }
 
@@ -392,6 +398,18 @@ mod tests {
         };
         assert!(chooses_plug("fence_pve", "'all'"));
         assert!(!chooses_plug("fence_pve", "['alpha']") && !chooses_plug("watchdog", "'all'"));
+    }
+
+    #[test]
+    fn a_third_member_ends_two_node_and_a_remote_node_does_not() {
+        let nodes = "[cluster]\nname = 'c'\n[nodes]\na.addresses = ['10.0.0.1']\nb.addresses = ['10.0.0.2']\n";
+        let (node, address) = (NodeId::new("c").unwrap(), IpAddr::from([10, 0, 0, 3]));
+        for quorum in ["quorum.two-node = true\n", "quorum = { two-node = true }\n", "[quorum]\ntwo-node = true\n"] {
+            for is_remote in [false, true] {
+                let file = with_node(&format!("{quorum}{nodes}"), &node, address, is_remote).unwrap();
+                assert_eq!(config::parse(&file).config.expect(&file).quorum.two_node, is_remote);
+            }
+        }
     }
 
     #[test]

@@ -11,7 +11,7 @@ use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal, Revocation};
 use api::{Attribute, AttributeTarget, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange};
 use cib::{CibChange, DampenedValue, Dampening, DeviceChange, JobChange};
-use config::{JobId, NodeId, ResourceId, SecretId, SecretValue};
+use config::{JobId, NodeId, ResourceId, SecretId, SecretUser, SecretValue};
 use fencing::FencingPurpose;
 use std::collections::BTreeSet;
 
@@ -51,9 +51,31 @@ pub(crate) fn checked_change(member: &Member, now: Moment, client: ClientId, req
 }
 
 fn change_secret(member: &Member, name: SecretId, value: Option<SecretValue>) -> Checked {
-    member.check_quorate_change(&format!("the secret {name} was not changed"))?;
+    // Resources and alerts must not get a value that may be dropped.
+    let mut users = cib::secret_reports(member.cib()).into_iter().filter(|it| it.name == name).flat_map(|it| it.users);
+    let uses = member.controller.fencing_config().secret_uses();
+    let is_for_fencing = uses.iter().any(|(it, _)| *it == name) && users.all(|it| matches!(it, SecretUser::Device(_)));
+    let target = opponent(member).filter(|_| is_for_fencing && value.is_some());
+    member.check_fencing_change(target.as_ref(), &format!("the secret {name} was not changed"))?;
     cib::check_secret(member.cib(), &name, value.as_ref())?;
     Ok(CibChange::Secret(name, value))
+}
+
+/// Submits a checked change. A secret that passed the checks without quorum repairs a fence device.
+pub(crate) fn submit_checked(member: &mut Member, now: Moment, client: ClientId, change: CibChange) -> Answer {
+    match change {
+        CibChange::Secret(name, Some(value)) if opponent(member).is_some() => {
+            member.moved = true;
+            member.controller.repair_secret(client, name, value, now.at);
+            Ok(None)
+        }
+        change => member.submit(now, client, change),
+    }
+}
+
+/// Returns the node that the last of two nodes must fence to get quorum.
+fn opponent(member: &Member) -> Option<NodeId> {
+    member.quorum()?.opponent.clone()
 }
 
 fn run_job(member: &Member, now: Moment, client: ClientId, job: JobId) -> Checked {
@@ -124,7 +146,7 @@ pub(crate) fn check_apply(
     text: &str,
     base: Option<ConfigBase>,
 ) -> Result<Option<NodeId>, RefusedChange> {
-    let opponent = member.quorum().and_then(|quorum| quorum.opponent.clone());
+    let opponent = opponent(member);
     member.check_fencing_change(opponent.as_ref(), "the cluster file was not changed")?;
     if config::is_masked(text) {
         return Err(RefusedChange::new(

@@ -51,7 +51,7 @@ impl LocalFencer {
             self.config = Some(Arc::clone(config));
             inputs.push(fencing::Input::Configured(Arc::clone(config)));
         }
-        let before = std::mem::replace(&mut self.secrets, Arc::clone(&cib.durable.secrets));
+        let before = std::mem::replace(&mut self.secrets, Arc::clone(member.controller.provided_secrets()));
         if before != self.secrets {
             let is_new = |name: SecretId| before.get(&name) != self.secrets.get(&name);
             let devices = config.devices.values().filter(|it| secrets_named(it.params.values()).any(is_new));

@@ -327,6 +327,60 @@ fn one_of_two_nodes_uses_a_repaired_fence_device_and_stores_it_after_the_fencing
     assert_eq!(cluster.disks[&node("alpha")].text, text);
 }
 
+fn set_secret(name: &str, value: &str) -> ControlRequest {
+    ControlRequest::SetSecret { name: name.parse().unwrap(), value: config::SecretValue::new(value), force: true }
+}
+
+#[test]
+fn one_of_two_nodes_uses_a_new_secret_of_a_fence_device_and_stores_it_only_after_the_fencing() {
+    let with_device = |ip: &str| {
+        let params = format!("ip = '{ip}', password = '${{secret:bmc}}', username = '${{secret:shared}}'");
+        let tables = format!("{}params.user = '${{secret:shared}}'\n", pair_tables());
+        file(TWO, &tables).replace("[fencing.pdu]\n", &format!("[fencing.pdu]\nparams = {{ {params} }}\n"))
+    };
+    for returns in [false, true] {
+        let mut cluster = Cluster::started(TWO, &pair_tables());
+        ["bmc", "shared", "unused"].iter().for_each(|it| assert!(cluster.change("alpha", set_secret(it, "old"))));
+        assert!(cluster.change("alpha", apply(&with_device("10.0.0.8"))));
+        cluster.run();
+        cluster.fencing_fails = 1_000;
+        cluster.join(&[&["alpha"], &["beta"]]);
+        cluster.settle();
+        for name in ["shared", "unused"] {
+            let response = cluster.ask("alpha", set_secret(name, "new"));
+            assert!(matches!(response, ControlResponse::Refused { kind: Refusal::NotQuorate, .. }), "{response:?}");
+        }
+        // Returns the value that agents get, and the stored one.
+        let values = |cluster: &Cluster| {
+            let (used, stored) = (cluster.nodes[&node("alpha")].provided_secrets(), &cluster.disks[&node("alpha")]);
+            format!("{} {}", used["bmc"].expose(), stored.secrets["bmc"].expose())
+        };
+        // The pause between attempts grows, but a repair ends it.
+        cluster.pass(Duration::from_secs(20));
+        let attempts_left = cluster.fencing_fails;
+        cluster.request("alpha", set_secret("bmc", "typo"));
+        cluster.settle();
+        assert!(cluster.fencing_fails < attempts_left);
+        cluster.request("alpha", set_secret("bmc", "new"));
+        assert!(matches!(cluster.answer(), ControlResponse::Refused { kind: Refusal::Conflict, .. }));
+        while cluster.deliver() || cluster.think() {}
+        cluster.fencing_fails = if returns { 1_000 } else { 0 };
+        cluster.request("alpha", apply(&with_device("10.0.0.9")));
+        assert_eq!((values(&cluster).as_str(), cluster.replies.len()), ("new old", 0));
+        if returns {
+            cluster.join(&[TWO]);
+            cluster.settle();
+        } else {
+            cluster.power_off("beta");
+            cluster.pass(Duration::from_secs(8));
+        }
+        let are_done = Vec::from_iter(cluster.replies.iter().map(|it| matches!(it.2, ControlResponse::Done { .. })));
+        assert_eq!(are_done, [!returns; 2], "{:?}", cluster.replies);
+        assert_eq!(values(&cluster), if returns { "old old" } else { "new new" });
+        assert_eq!(cluster.disks[&node("alpha")].text.contains("10.0.0.9"), !returns);
+    }
+}
+
 #[test]
 fn a_change_is_acknowledged_after_one_of_two_nodes_left_with_an_unmanaged_resource() {
     let mut cluster = Cluster::started(TWO, &format!("{}prefer = {{ beta = 50 }}\n", pair_tables()));

@@ -39,7 +39,7 @@
   rescue:
     - name: Try again with the new cluster file, if the active one does not allow this node
       ansible.builtin.set_fact:
-        paceline_needs_file: "{{ not paceline_needs_file and ansible_failed_result.stderr | default('') is search('two-node|spread') }}"
+        paceline_needs_file: "{{ not paceline_needs_file and ansible_failed_result.stderr | default('') is search('spread') }}"
 
     - name: Report why the host did not join
       ansible.builtin.fail:

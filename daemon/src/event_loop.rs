@@ -67,6 +67,7 @@ struct EventLoop {
     queries: Queries,
     decisions: DecisionWriter,
     journal: Journal,
+    local: LocalConfig,
     /// History of the cluster file.
     versions: ConfigHistory,
     /// Archive of dropped changes, and the number of its files after the last write.
@@ -171,6 +172,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         queries,
         decisions: DecisionWriter::start(&local.state_directory)?,
         journal: Journal::detect(),
+        local: local.clone(),
         versions: ConfigHistory::new(&local.state_directory),
         dropped: (DroppedChanges::new(&local.state_directory), 0),
         summaries: SummaryThread::start()?,
@@ -258,6 +260,7 @@ impl EventLoop {
                     risks.extend(self.keys.risks(self.node.name(), &self.node.cib().durable));
                     risks.extend(self.host.key.check_file(self.node.name()));
                     risks.extend(self.dropped.0.risks(self.node.name()));
+                    risks.extend(self.local.check_ignored_file(&self.node.cib().durable.text));
                     Some(Input::RingRisks(risks))
                 }
                 NextEvent::Pulse(ring) => {

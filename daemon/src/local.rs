@@ -4,6 +4,7 @@
 
 use crate::Misconfigured;
 use anyhow::{Context, Result, bail};
+use api::risk::{Risk, RiskKind};
 use config::NodeId;
 use serde::Deserialize;
 use std::net::SocketAddr;
@@ -42,6 +43,9 @@ pub struct LocalConfig {
     /// `true` to request real-time scheduling for the ring thread. If the kernel refuses it, a warning is logged.
     #[serde(default = "default_realtime")]
     pub realtime: bool,
+    /// `cluster.toml` next to the local file, unless that is `cluster_file`. Operators may expect it to have an effect.
+    #[serde(skip)]
+    ignored_file: Option<PathBuf>,
 }
 
 fn default_cluster_file() -> PathBuf {
@@ -110,7 +114,23 @@ impl LocalConfig {
                 *place = base.join(&*place);
             }
         }
+        local.ignored_file = Some(base.join(default_cluster_file())).filter(|it| *it != local.cluster_file);
         Ok(local)
+    }
+
+    /// Returns a risk if the ignored file exists, and differs from the `active` cluster file in more than comments.
+    pub fn check_ignored_file(&self, active: &str) -> Option<Risk> {
+        let (node, path) = (&self.node, self.ignored_file.as_ref()?);
+        let is_setting = |line: &&str| !line.is_empty() && !line.starts_with('#');
+        if std::fs::read_to_string(path).ok()?.lines().filter(is_setting).eq(active.lines().filter(is_setting)) {
+            return None;
+        }
+        let text = format!(
+            "{0} on {node} has no effect, and is not the active configuration. Delete it, and use `paceline config \
+             edit`. Or replace the whole configuration with it: paceline apply {0}",
+            path.display()
+        );
+        Some(Risk::new(RiskKind::Configuration, format!("cluster.toml of {node}"), text))
     }
 }
 
@@ -135,6 +155,21 @@ mod tests {
         std::fs::write(&file, "node = \"alpha\"\nstate-dir = \"state\"\n").unwrap();
         let message = format!("{:#}", LocalConfig::load(&file).unwrap_err());
         assert!(message.contains("state-dir"), "the unknown option is named: {message}");
+        std::fs::remove_dir_all(&dir).unwrap();
+    }
+
+    #[test]
+    fn a_cluster_file_without_effect_is_a_risk_unless_it_was_applied() {
+        let dir = std::env::temp_dir().join(format!("paceline-ignored-{}", std::process::id()));
+        std::fs::create_dir_all(&dir).unwrap();
+        let risk = |first: &str, active: &str| {
+            std::fs::write(dir.join("local.toml"), format!("node = 'alpha'\ncluster-file = '{first}'")).unwrap();
+            LocalConfig::load(&dir.join("local.toml")).unwrap().check_ignored_file(active)
+        };
+        assert_eq!(risk("first-start.toml", "a = 1\n"), None);
+        std::fs::write(dir.join("cluster.toml"), "a = 2\n\n# draft\n").unwrap();
+        assert!(risk("first-start.toml", "a = 1\n").unwrap().text.contains("paceline apply /"));
+        assert_eq!([risk("first-start.toml", "a = 2\n"), risk("./cluster.toml", "a = 1\n")], [None, None]);
         std::fs::remove_dir_all(&dir).unwrap();
     }
 

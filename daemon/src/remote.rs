@@ -70,6 +70,7 @@ pub async fn run(
     config: Arc<Config>,
     incarnation: Incarnation,
 ) -> Result<RunEnd> {
+    local.check_ignored_file(&durable.text).inspect(|risk| tracing::warn!("{}", risk.text));
     let (keys, mut key_events) = Keys::start(local, &durable)?;
     let (host, mut events) = Host::start(local, &config, &state.key).await?;
     let (member_sender, mut member_events) = mpsc::unbounded_channel();

@@ -8,7 +8,7 @@ use api::event::EventKind;
 use api::summary::Summary;
 use certificates::Role;
 use client::sandbox::{DIRECTORY_VARIABLE, Layout, MACHINE_VARIABLE, SandboxDescription, SandboxNode};
-use client::{Client, Failure, NOT_RUNNING};
+use client::{Client, FIRST_START_FILE, Failure, NOT_RUNNING};
 use config::NodeId;
 use membership_io::Authority;
 use nix::sys::signal::{Signal, kill};
@@ -249,11 +249,11 @@ fn write_files(layout: &Layout, description: &SandboxDescription, text: &str) ->
         if !is_remote {
             write(node.join("keys").join(FoundingMark::FILE), &FoundingMark::default().to_json())?;
         }
-        write(node.join("cluster.toml"), text)?;
+        write(node.join(FIRST_START_FILE), text)?;
         write(
             layout.local_file(&seat.name),
             &format!(
-                "# Created by `paceline sandbox up`.\nnode = \"{name}\"\ncluster-file = \"cluster.toml\"\n\
+                "# Created by `paceline sandbox up`.\nnode = \"{name}\"\ncluster-file = \"{FIRST_START_FILE}\"\n\
                  state-directory = \"state\"\nkeys-directory = \"keys\"\ncontrol-socket = \"control.sock\"\n\
                  container-prefix = \"paceline-{name}-\"\nbind = \"{real}\"\n\
                  fence-agent-directories = [\"../agents\"]\n",

@@ -21,7 +21,7 @@ use super::run_options::{RunOptions, always_waits, never_asks, wait_for_node};
 use crate::cluster_file::ClusterFile;
 use api::FoundingMark;
 use certificates::Role;
-use client::Failure;
+use client::{FIRST_START_FILE, Failure};
 use config::Severity;
 use machine::{HostOptions, START_TIMEOUT};
 use membership_io::Authority;
@@ -201,7 +201,10 @@ fn make_bundle(file: &Path, out: PathBuf, how: RunOptions, context: &Context<'_>
         if role == Role::Member {
             write_private_file(&home.join("keys").join(FoundingMark::FILE), FoundingMark::default().to_json())?;
         }
-        write_private_file(&home.join("cluster.toml"), if config.is_remote(node) { &for_remote } else { &file.text })?;
+        write_private_file(
+            &home.join(FIRST_START_FILE),
+            if config.is_remote(node) { &for_remote } else { &file.text },
+        )?;
         write_private_file(&home.join("local.toml"), local_file(node.as_str()))?;
     }
     let shown = out.display();
@@ -220,8 +223,8 @@ fn local_file(node: &str) -> String {
     format!(
         "# Settings of this host. Settings that all nodes share are in the cluster file.\n\
          node = \"{node}\"\n\n\
-         # Read only at the first start. Afterwards, change the cluster with `paceline apply`.\n\
-         cluster-file = \"cluster.toml\"\n\n\
+         # Read only at the first start. Afterwards, the cluster stores its cluster file: `paceline config edit`.\n\
+         cluster-file = \"{FIRST_START_FILE}\"\n\n\
          # Paths are relative to the directory of this file.\n\
          keys-directory = \"keys\"\n\
          state-directory = \"/var/lib/paceline\"\n\

@@ -38,7 +38,7 @@ impl Subject {
 
     /// Returns this host, and the cluster whose files it has in `directory`.
     pub(super) fn of_host(directory: impl AsRef<Path>) -> Subject {
-        let file = std::fs::read_to_string(directory.as_ref().join("cluster.toml")).unwrap_or_default();
+        let file = std::fs::read_to_string(directory.as_ref().join(client::FIRST_START_FILE)).unwrap_or_default();
         Subject { host: host_name(), cluster: config::parse_stored(&file).config.map(|it| it.cluster.name) }
     }
 

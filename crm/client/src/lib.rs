@@ -41,6 +41,9 @@ use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+/// Name of the cluster file with which a new node starts. It is not `cluster.toml`, because an edit has no effect.
+pub const FIRST_START_FILE: &str = "first-start.toml";
+
 /// Timeout for requests that the daemon handles without the other nodes.
 pub const REPLY_TIMEOUT: Duration = Duration::from_secs(5);
 /// Replaces [`REPLY_TIMEOUT`] while a command waits for its result: the actions may overload the host.

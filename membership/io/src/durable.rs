@@ -6,7 +6,7 @@ use std::io::{self, ErrorKind, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::Path;
 
-/// Creates or replaces a file in an existing directory. Readers see the old file or the new one, also after a power cut.
+/// Creates or replaces a file in an existing directory. At any time, it has the old content or the new one.
 ///
 /// # Errors
 /// Fails if the new file may not be on the disk.

@@ -144,7 +144,7 @@ impl Manager for Paceline {
         let name = "name = \"e2e\"\n";
         let options = format!("{name}token = \"{}s\"\n", self.token.as_secs());
         for node in names.iter().map(String::as_str).chain(NODES) {
-            let file = hosts.directory.join("bundle").join(node).join("cluster.toml");
+            let file = hosts.directory.join("bundle").join(node).join("first-start.toml");
             let written = fs::read_to_string(&file).and_then(|text| {
                 let text = text.replacen(name, &options, 1);
                 fs::write(&file, text)

@@ -18,7 +18,7 @@ fn kill(sandbox: &Sandbox, node: &str, witness: &str) -> Result<(), String> {
 
 /// Gives a node the cluster file that it had before `next` was added, and deletes its history of cluster files.
 fn install_old_file(sandbox: &Sandbox, node: &str, next: &str) -> Result<(), String> {
-    let cut = format!("sed '/^.nodes.{next}/,$d' box/cluster.toml > box/{node}/cluster.toml");
+    let cut = format!("sed '/^.nodes.{next}/,$d' box/cluster.toml > box/{node}/first-start.toml");
     shell(sandbox, node, &format!("{cut}; rm -r box/{node}/state/versions; test ! -e box/{node}/keys/founding.json"))
 }
 
@@ -116,7 +116,7 @@ pub fn revocations() -> Result<(), String> {
         ["alpha", "beta"].iter().try_for_each(|node| sandbox.sandbox("kill", node))?;
         for node in NODES {
             let restore = format!("paceline cluster restore backup --name {node} --directory {node} --no-start --yes");
-            let install = format!("cp {node}/keys/* box/{node}/keys; cp {node}/cluster.toml box/{node}");
+            let install = format!("cp {node}/keys/* box/{node}/keys; cp {node}/first-start.toml box/{node}");
             shell(sandbox, node, &format!("rm -r box/{node}/state/*; {restore}; {install}"))?;
         }
         NODES.iter().try_for_each(|node| sandbox.sandbox("start", node))?;

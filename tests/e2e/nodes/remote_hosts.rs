@@ -157,7 +157,7 @@ pub fn certificates() -> Result<(), String> {
     };
     on_far("cp -r bundle/far/keys own; paceline cluster init cluster.toml --out other")?;
     let bundle = site.0.directory.join("bundle");
-    let file = fs::read_to_string(bundle.join("far/cluster.toml")).map_err(|error| error.to_string())?;
+    let file = fs::read_to_string(bundle.join("far/first-start.toml")).map_err(|error| error.to_string())?;
     site.expect(!file.contains("fence_hosts"), "the remote node has received the whole cluster file")?;
     // The previous host of a node with another address may still run.
     let at = |name: &str| site.0.directory.join(name).display().to_string();

@@ -121,7 +121,7 @@ impl HostOptions {
             // An interrupted `cluster init` may have left one.
             None => durable::remove(&path).map_err(|error| Failure::cannot("delete", &path, error))?,
         }
-        write_private_file(&self.directory.join("cluster.toml"), cluster)?;
+        write_private_file(&self.directory.join(client::FIRST_START_FILE), cluster)?;
         // Written last: with this file, the host belongs to the cluster.
         write_private_file(&self.directory.join("local.toml"), local_file(node.as_str()))
     }

@@ -114,7 +114,12 @@ impl LocalConfig {
                 *place = base.join(&*place);
             }
         }
-        local.ignored_file = Some(base.join(default_cluster_file())).filter(|it| *it != local.cluster_file);
+        // A script may replace only the local file among those that `paceline cluster init` has created.
+        let (usual, created) = (base.join(default_cluster_file()), base.join("first-start.toml"));
+        if local.cluster_file == usual && !usual.exists() && created.exists() {
+            local.cluster_file = created;
+        }
+        local.ignored_file = Some(usual).filter(|it| *it != local.cluster_file);
         Ok(local)
     }
 
@@ -170,6 +175,8 @@ mod tests {
         std::fs::write(dir.join("cluster.toml"), "a = 2\n\n# draft\n").unwrap();
         assert!(risk("first-start.toml", "a = 1\n").unwrap().text.contains("paceline apply /"));
         assert_eq!([risk("first-start.toml", "a = 2\n"), risk("./cluster.toml", "a = 1\n")], [None, None]);
+        std::fs::rename(dir.join("cluster.toml"), dir.join("first-start.toml")).unwrap();
+        assert_eq!(LocalConfig::load(&dir.join("local.toml")).unwrap().cluster_file, dir.join("first-start.toml"));
         std::fs::remove_dir_all(&dir).unwrap();
     }
 

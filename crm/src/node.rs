@@ -54,7 +54,7 @@ use fence::daemon_grace::ExpectedReturns;
 use fence::fencer::{self, LocalFencer};
 use fence::self_fencing::{self, WatchdogState};
 use fencing::Fencer;
-use fencing::sbd::{DiskSlot, slot_of};
+use fencing::sbd::DiskSlot;
 use fencing::watchdog::Watchdog;
 use jobs::Jobs;
 use member::{Member, clients};
@@ -341,28 +341,28 @@ impl Node {
     /// Returns the watchdog that must reset this node, if the cluster file has one. It is not used in maintenance mode.
     #[must_use]
     pub fn watchdog(&self) -> Option<Watchdog> {
-        self_fencing::watchdog(&self.member)
+        self.watchdog.rule.watchdog.clone()
     }
 
     /// Returns the slot on shared disks (SBD) in which other nodes leave messages for this node, if the cluster file
     /// has such disks.
     #[must_use]
     pub fn sbd_slot(&self) -> Option<DiskSlot> {
-        slot_of(&self.cib().config, self.name())
+        self.watchdog.rule.slot.clone()
     }
 
-    /// Returns `true` if no fencing of this node is requested, and it is in a quorate partition, is the last node
-    /// online, or runs nothing. `ring` is the current ring: after a pause or under high load, this node may still hold
-    /// an outdated view.
+    /// Returns `true` if no fencing of this node is requested, and it is in a quorate partition, has just become
+    /// the last node online, or runs nothing. `ring` is the current ring: after a pause or under high load, this node
+    /// may still hold an outdated view.
     #[must_use]
-    pub fn may_keep_running(&self, ring: Option<&RingId>) -> bool {
-        self_fencing::may_keep_running(&self.member, ring)
+    pub fn may_keep_running(&self, now: Instant, ring: Option<&RingId>) -> bool {
+        self.watchdog.may_keep_running(&self.member, now, ring)
     }
 
-    /// Returns `true` if the cluster has nothing left to stop on this node before it leaves.
+    /// Returns `true` if the cluster has nothing left to stop on this node, and does not rely on its watchdog.
     #[must_use]
     pub fn is_emptied(&self) -> bool {
-        self.cib().cluster().runs_nothing_except(self.name(), &self.unmanaged)
+        self.cib().cluster().runs_nothing_except(self.name(), &self.unmanaged) && self.watchdog.may_disarm(&self.member)
     }
 
     /// Returns the status of this node in one line.
@@ -378,6 +378,7 @@ impl Node {
                 self.returns
                     .wait_for_returns(&mut self.member, now, &view, |node| self.announcer.serving.is_silent(now, node));
                 announcer::announce_view(&mut self.member, now, &view);
+                self.member.unseen_before = self.member.unseen_nodes().cloned().collect();
                 self.member.controller.on_view(view, now);
             }
             Input::Delivered(delivery) => self.member.controller.on_delivery(&delivery),
@@ -661,6 +662,7 @@ impl Node {
             ControllerOutput::Asked | ControllerOutput::Planned | ControllerOutput::Joined => self.member.moved = true,
             ControllerOutput::Stored => {
                 self.jobs.continue_own_runs(&mut self.member, now);
+                self.watchdog.update(&mut self.member, now);
                 self.remote.update(&mut self.member, now);
             }
             ControllerOutput::Restart(node, step) => {
@@ -748,7 +750,9 @@ impl Node {
         self.jobs.begin_view(&self.member, now);
         self.host_checks.begin_view(now.at);
         self.queries.begin_view(&self.member);
-        if turns.iter().any(|turn| matches!(turn, MemberChange::Doubted(_))) {
+        if turns.iter().any(|turn| matches!(turn, MemberChange::Doubted(_)))
+            || self.member.unseen_nodes().any(|node| !self.member.unseen_before.contains(node))
+        {
             // They may be booting to join, so the wait for unseen nodes begins again.
             self.member.first_quorate = None;
         }
@@ -796,7 +800,7 @@ impl Node {
         self.restarts.reply_for_remote_nodes(&mut self.member);
         self.executor.end_removed_monitors(&mut self.member, now);
         self.fencer.update(&mut self.member, now, &self.returns);
-        self.watchdog.report(&mut self.member);
+        self.watchdog.update(&mut self.member, now);
         self.agents.read(&mut self.member);
         for (client, request) in self.member.pacing.proceed(now.at) {
             self.handle_request(now, client, request);

@@ -120,6 +120,9 @@ pub struct ViewNotice {
     /// Watchdog that must reset the remote node when its lease ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub watchdog: Option<Watchdog>,
+    /// `true` if it is not known to be in a secured version. A cold start could then rely on the previous watchdog.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_watchdog: bool,
     /// Timeout of this watchdog, if the CIB of the member shows it as armed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub armed: Option<Duration>,

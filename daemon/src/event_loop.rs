@@ -454,7 +454,7 @@ impl EventLoop {
     fn may_send_heartbeat(&self, ring: Option<&RingId>) -> bool {
         let by_disks =
             || self.host.watchdog.armed_timeout().is_some_and(|timeout| self.disks.reads_enough_disks(timeout));
-        !self.disks.is_stop_requested() && (self.node.may_keep_running(ring) || by_disks())
+        !self.disks.is_stop_requested() && (self.node.may_keep_running(Instant::now(), ring) || by_disks())
     }
 
     fn on_key_event(&mut self, event: KeyEvent) -> Option<Input> {

@@ -52,6 +52,14 @@ pub fn reads_needed(disks: usize) -> usize {
     disks + 1 - writes_needed(disks)
 }
 
+/// Returns `true` if the nodes of a device may run the daemon of `sbd`, whose watchdog the cluster cannot see.
+#[must_use]
+pub fn trusts_daemon(device: &config::Device) -> bool {
+    device.params.iter().any(|(key, value)| {
+        key.replace('-', "_") == "sbd_daemon" && resource_agents::metadata::parse_bool(value) == Some(true)
+    })
+}
+
 /// Returns for how long a successful reading keeps a node without quorum alive. `timeout` is that of its watchdog.
 #[must_use]
 pub fn max_reading_age(timeout: Duration) -> Duration {

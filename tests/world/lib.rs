@@ -17,6 +17,8 @@ mod availability;
 mod checks;
 mod clock;
 mod cluster;
+#[cfg(test)]
+mod cold_start;
 mod device;
 mod disk;
 mod drawn;

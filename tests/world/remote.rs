@@ -64,7 +64,7 @@ pub(crate) enum RemoteCall {
     Status,
     /// Action on the resource that runs the remote node as a guest.
     Machine(ServiceAction),
-    /// Watchdog agent: report whether the watchdog is armed, and wait for the reset if `true`.
+    /// Watchdog agent: a check, or the wait for the reset if `true`.
     Watchdog(bool),
 }
 

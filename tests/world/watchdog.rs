@@ -22,7 +22,7 @@ pub(crate) const TIMEOUT: u64 = 5;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WatchdogAction {
     Metadata,
-    /// Report whether the watchdog of this node is armed.
+    /// Check the device for this node, which always succeeds.
     Status(usize),
     /// Wait until this node has been reset.
     Off(usize),
@@ -95,7 +95,7 @@ impl World {
         if wanted.is_none() && keeper.armed_timeout().is_none() {
             return;
         }
-        let able = node.is_quorate() && node.may_keep_running(node.view().map(|view| &view.ring));
+        let able = node.is_quorate() && node.may_keep_running(now, node.view().map(|view| &view.ring));
         match keeper.next_command(now, wanted.as_ref(), able) {
             Some(WatchdogCommand::Arm(watchdog)) => {
                 let timeout = watchdog.timeout;
@@ -150,7 +150,9 @@ impl World {
     /// Sends the heartbeat after the ring's reply, if this node may keep running.
     pub(crate) fn send_heartbeat(&mut self, at: usize, run_id: u64, ring: Option<&RingId>) {
         let Some(daemon) = self.machines[at].daemon.as_ref().filter(|daemon| daemon.run_id == run_id) else { return };
-        if let Some(timeout) = daemon.watchdog.armed_timeout().filter(|_| daemon.node.may_keep_running(ring)) {
+        if let Some(timeout) =
+            daemon.watchdog.armed_timeout().filter(|_| daemon.node.may_keep_running(self.clock.instant(), ring))
+        {
             self.restart_watchdog(at, timeout);
         }
     }
@@ -175,22 +177,20 @@ impl World {
         self.reset += 1;
     }
 
-    /// Returns the result of a call of the watchdog agent. `status` and `off` fail unless the cluster knows that the
-    /// watchdog is armed, and `off` takes as long as a reset.
+    /// Returns the result of a call of the watchdog agent. `off` fails unless the cluster knows that the
+    /// watchdog is armed, and takes as long as a reset.
     pub(crate) fn watchdog_result(&self, at: usize, verb: WatchdogAction) -> CallResult {
         let answered = |exit| CallResult { acts: None, ends: 5 * MS, exit: Exit::Code(exit) };
-        let (target, waits) = match verb {
-            WatchdogAction::Metadata => return answered(0),
-            WatchdogAction::Status(target) => (target, false),
-            WatchdogAction::Off(target) => (target, true),
+        let target = match verb {
+            WatchdogAction::Metadata | WatchdogAction::Status(_) => return answered(0),
+            WatchdogAction::Off(target) => target,
         };
         let readiness = self.machines[at].daemon.iter().flat_map(|daemon| daemon.node.cib().fencing().readiness());
         let name = &self.machines[target].name;
         let armed = readiness.filter(|readiness| readiness.node == *name).find_map(|readiness| readiness.armed);
         match armed {
             None => answered(1),
-            Some(timeout) if waits => CallResult { ends: micros(time_until_off(timeout)), ..answered(0) },
-            Some(_) => answered(0),
+            Some(timeout) => CallResult { ends: micros(time_until_off(timeout)), ..answered(0) },
         }
     }
 

@@ -122,6 +122,8 @@ pub struct World {
     pub(crate) drawn: Option<DrawnFiles>,
     pub(crate) planned: Option<PlannedWork>,
     pub(crate) workload: Option<Workload>,
+    /// `true` if a test causes all faults and requests.
+    is_scripted: bool,
     /// Hosts that reboot when their daemons have ended.
     pub(crate) rebooting: BTreeSet<usize>,
     pub(crate) releases: Releases,
@@ -257,6 +259,7 @@ impl World {
             drawn,
             planned,
             workload,
+            is_scripted: false,
             rebooting: BTreeSet::new(),
             releases: Releases::new(seed, is_ordinary, options.releases || wants(Mutation::SpeaksEarly)),
             remote,
@@ -329,6 +332,22 @@ impl World {
             }
         }
         self.outcome()
+    }
+
+    /// Runs without random faults and requests until `is_reached` holds. Returns `false` if `time` passes before.
+    #[cfg(test)]
+    pub(crate) fn run_until(&mut self, time: u64, is_reached: impl Fn(&World) -> bool) -> bool {
+        self.is_scripted = true;
+        let end = self.clock.now() + time;
+        while !is_reached(self) && self.clock.now() < end {
+            match self.clock.next().expect("operators always look at the status") {
+                WorldEvent::Fault | WorldEvent::RareFault | WorldEvent::Operator | WorldEvent::Settle => {}
+                event => self.handle_event(event),
+            }
+            self.check_services();
+            assert!(self.violation.is_none(), "{:?}", self.violation);
+        }
+        is_reached(self)
     }
 
     /// Returns the current result, also after a panic in [`World::run`].
@@ -432,7 +451,7 @@ impl World {
 
     /// Returns `true` in worlds without random faults.
     pub(crate) fn is_calm(&self) -> bool {
-        self.drawn.is_some() || self.planned.is_some() || self.workload.is_some()
+        self.drawn.is_some() || self.planned.is_some() || self.workload.is_some() || self.is_scripted
     }
 
     /// Returns a new unique id.

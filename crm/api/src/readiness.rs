@@ -39,6 +39,9 @@ pub struct Readiness {
     pub on_failure: Option<String>,
     /// Timeout of the node's watchdog, if it is armed and resets the node when it loses contact.
     pub armed: Option<Duration>,
+    /// Reason why the cluster cannot rely on the watchdog that the node must have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unarmed: Option<String>,
 }
 
 /// Device of a fencing level.

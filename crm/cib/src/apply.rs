@@ -300,6 +300,7 @@ impl Cib {
                 self.record_failure(change, &news, is_ignored, context);
                 self.advance_last_probes();
                 self.store_marks(&news, stored, context);
+                self.store_guarded_nodes(&news, stored, context);
                 Applied::Changed(news)
             }
             Ok(None) => Applied::Unchanged,
@@ -404,7 +405,7 @@ impl Cib {
                 OnPurpose::Unfencing(incarnation) => self.fencing_mut().record_unfencing_attempt(attempt, incarnation),
             }),
             CibChange::Armed { node, incarnation, timeout } => {
-                Ok(self.status.fencing.record_watchdog(node, *incarnation, *timeout))
+                Ok(self.fencing_mut().record_watchdog(node, *incarnation, *timeout))
             }
             CibChange::Risks { node, incarnation, risks, images, wall_ms } => {
                 self.record_override_times(*wall_ms);

@@ -144,6 +144,9 @@ pub struct Durable {
     /// [`FencingStatus::failed_calls`] at the time of this version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub failed_calls: Vec<fencing::DeviceCheck>,
+    /// Nodes that run no service without an armed watchdog. After a cold start, the others rely on this.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub guarded: BTreeSet<NodeId>,
     /// Number of the last incident; 0 if there was none.
     #[serde(default)]
     pub last_incident: u64,
@@ -200,6 +203,7 @@ impl Durable {
             fencings: fencing::History::default(),
             wrong_reports: Vec::new(),
             failed_calls: Vec::new(),
+            guarded: BTreeSet::new(),
             last_incident: 0,
             removed: Vec::new(),
             new_resources: BTreeSet::new(),

@@ -38,6 +38,7 @@ pub struct Fencing<'c, S = &'c FencingStatus> {
     pub(crate) votes: Votes<'c>,
     pub(crate) status: S,
     pub(crate) stored: &'c fencing::History,
+    pub(crate) guarded: &'c BTreeSet<NodeId>,
     pub(crate) fenced_for: &'c FencingCauses,
     pub(crate) losses: &'c BTreeMap<NodeId, Losses>,
 }
@@ -47,8 +48,8 @@ pub(crate) type FencingMut<'c> = Fencing<'c, &'c mut FencingStatus>;
 
 impl FencingMut<'_> {
     pub(crate) fn read(&self) -> Fencing<'_> {
-        let Fencing { cluster, votes, stored, fenced_for, losses, .. } = *self;
-        Fencing { cluster, votes, status: &*self.status, stored, fenced_for, losses }
+        let Fencing { cluster, votes, stored, guarded, fenced_for, losses, .. } = *self;
+        Fencing { cluster, votes, status: &*self.status, stored, guarded, fenced_for, losses }
     }
 }
 
@@ -80,19 +81,20 @@ impl Cib {
     /// Returns the state of fencing.
     #[must_use]
     pub fn fencing(&self) -> Fencing<'_> {
-        let (Status { fencing: status, fenced_for, losses, .. }, stored) = (&self.status, &self.durable.fencings);
-        Fencing { cluster: self.cluster(), votes: self.votes(), status, stored, fenced_for, losses }
+        let Status { fencing: status, fenced_for, losses, .. } = &self.status;
+        let Durable { fencings: stored, guarded, .. } = &self.durable;
+        Fencing { cluster: self.cluster(), votes: self.votes(), status, stored, guarded, fenced_for, losses }
     }
 
     /// Like [`Cib::fencing`]. It cannot use the methods above, which borrow the whole CIB.
     pub(crate) fn fencing_mut(&mut self) -> FencingMut<'_> {
-        let Durable { overrides, roll, forced, fencings: stored, .. } = &self.durable;
+        let Durable { overrides, roll, forced, fencings: stored, guarded, .. } = &self.durable;
         let Status { nodes, advice, by_rules, blank, arbiter_replies, fenced_for, losses, fencing, had_quorum, .. } =
             &mut self.status;
         let cluster =
             Cluster { config: &self.config, definitions: &self.definitions, overrides, nodes, advice, by_rules };
         let votes = Votes { cluster, roll, forced, blank, arbiter_replies, had_quorum: *had_quorum };
-        Fencing { cluster, votes, status: fencing, stored, fenced_for, losses }
+        Fencing { cluster, votes, status: fencing, stored, guarded, fenced_for, losses }
     }
 
     /// Returns the runs of jobs.

@@ -20,15 +20,8 @@ use clients::{Clients, unsynced_refusal};
 use config::NodeId;
 use journal::Journal;
 use membership::{Quorum, View};
-use std::cell::LazyCell;
 use std::collections::{BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
-
-/// Time in which running remote nodes connect to a cluster that has just started.
-const REMOTE_RETURN_TIME: Duration = Duration::from_secs(3);
-
-/// Additional time for each remote node that has connected: they all connect at once, and delay each other.
-const TIME_PER_REMOTE_NODE: Duration = Duration::from_millis(75);
 
 /// Result of a client's request: the response, or `None` if it follows later.
 pub(crate) type Answer = Result<Option<ControlResponse>, RefusedChange>;
@@ -45,6 +38,8 @@ pub(crate) struct Member {
     pub(crate) questions: OpenRequests,
     /// Time of the first synchronised quorate view. The wait for nodes not yet seen (`dc-deadtime`) starts then.
     pub(crate) first_quorate: Option<Instant>,
+    /// Nodes that were unseen before the present view.
+    pub(crate) unseen_before: BTreeSet<NodeId>,
     /// Set while this node leaves the cluster.
     pub(crate) is_leaving: bool,
     /// Set when the state of the node has changed, so that the consequences must be checked.
@@ -67,6 +62,7 @@ impl Member {
             pacing: Pacing::default(),
             questions: OpenRequests::default(),
             first_quorate: None,
+            unseen_before: BTreeSet::new(),
             is_leaving: false,
             moved: true,
             stopped: false,
@@ -146,22 +142,16 @@ impl Member {
     /// Returns the time until which a newly started cluster waits for nodes not yet seen; `None` if it does not wait.
     pub(crate) fn unseen_wait_end(&self, now: Moment) -> Option<Instant> {
         let cib = self.cib();
-        let connected =
-            LazyCell::new(|| u32::try_from(cib.cluster().online_remote_nodes().count()).unwrap_or(u32::MAX));
-        let unseen = cib.status.nodes.iter().filter(|(_, node)| node.state == NodeState::Unseen);
         let matters = |name: &NodeId| {
             !cib.cluster().is_vote_only(name) || cib.votes().voters_to_switch_off().any(|it| it == name)
         };
-        let waits = unseen.filter(|(name, _)| matters(name)).map(|(name, _)| {
-            let most = cib.config.properties.dc_deadtime;
-            if cib.config.is_remote(name) {
-                most.min(REMOTE_RETURN_TIME + TIME_PER_REMOTE_NODE * *connected)
-            } else {
-                most
-            }
-        });
-        let until = self.first_quorate.unwrap_or(now.at) + waits.max()?;
-        (until > now.at).then_some(until)
+        let until = self.first_quorate.unwrap_or(now.at) + cib.config.properties.dc_deadtime;
+        (until > now.at && self.unseen_nodes().any(matters)).then_some(until)
+    }
+
+    /// Returns the nodes that were not seen since the cluster started.
+    pub(crate) fn unseen_nodes(&self) -> impl Iterator<Item = &NodeId> {
+        self.cib().status.nodes.iter().filter(|(_, node)| node.state == NodeState::Unseen).map(|(name, _)| name)
     }
 
     /// Returns the time until which a cluster waits after a cold start; `None` if it does not wait. The disks of all

@@ -54,6 +54,7 @@ mod tolerated_failures;
 mod underway;
 mod unfencing;
 mod unknown_roles;
+mod watchdogs;
 
 use super::Input;
 use api::control::{ControlRequest, ControlResponse, EventQuery, Refusal};

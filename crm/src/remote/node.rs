@@ -225,10 +225,12 @@ impl RemoteNode {
         else {
             return;
         };
-        self.watchdog.clone_from(&notice.watchdog);
+        if !notice.keeps_watchdog || self.watchdog.is_none() {
+            self.watchdog.clone_from(&notice.watchdog);
+        }
         let mut missing = self.jobs.follow(&notice.jobs, &self.options.me, now.wall_ms, &mut self.effects);
         missing.extend(notice.reboot.as_ref().and_then(|step| self.reboot.follow(step, &mut self.effects)));
-        let armed = self.lease_timeout().filter(|_| self.armed == self.watchdog);
+        let armed = self.lease_timeout().filter(|_| self.armed == notice.watchdog);
         missing.extend((notice.armed != armed).then_some(RemoteReport::Armed(armed)));
         missing.extend(notice.called_off.iter().copied().map(RemoteReport::Running));
         if notice.has_key_problem != self.key_problem.is_some() {

@@ -40,7 +40,7 @@ pub(super) fn run_action(given: &BTreeMap<String, &str>) -> Result<AgentResult, 
         let metadata = super::with_actions(METADATA, &["off", "reboot", "status", "monitor", "metadata"]);
         return Ok((0, metadata, String::new()));
     }
-    let target = Target::read(given)?;
+    let target = Target::read(given, matches!(action, "status" | "monitor"))?;
     match action {
         "status" | "monitor" => target.check_slots()?,
         "off" => target.send_message(MessageType::Off)?,
@@ -61,7 +61,7 @@ struct Target {
 }
 
 impl Target {
-    fn read(given: &BTreeMap<String, &str>) -> Result<Target, String> {
+    fn read(given: &BTreeMap<String, &str>, is_check: bool) -> Result<Target, String> {
         let devices = given.get("devices").copied().unwrap_or_default();
         let name = DeviceId::new(AGENT).map_err(|error| error.to_string())?;
         let params = [("devices".to_owned(), devices.to_owned())].into();
@@ -75,9 +75,9 @@ impl Target {
             let armed = watchdog::armed_timeout(node.unwrap_or(&slot)).ok();
             return Ok(Target { disks, slot, armed, own: None });
         }
-        let armed = watchdog::armed_timeout(node.unwrap_or(&slot))?;
+        let armed = (!is_check).then(|| watchdog::armed_timeout(node.unwrap_or(&slot))).transpose()?;
         let own = own_slot(&disks)?;
-        Ok(Target { disks, slot, armed: Some(armed), own })
+        Ok(Target { disks, slot, armed, own })
     }
 
     /// Checks that enough disks have a slot for the node.

@@ -27,7 +27,8 @@ pub(super) fn run_action(given: &BTreeMap<String, &str>) -> Result<AgentResult, 
     }
     let node = given.get("nodename").copied().unwrap_or_default();
     match action {
-        "status" | "monitor" => armed_timeout(node).map(drop)?,
+        // The cluster knows best whether the watchdog is armed. A result from here could be outdated.
+        "status" | "monitor" => {}
         "off" => std::thread::sleep(time_until_off(armed_timeout(node)?)),
         other => return Err(format!("unsupported action {other:?}")),
     }
@@ -44,8 +45,6 @@ pub(super) fn armed_timeout(node: &str) -> Result<Duration, String> {
     else {
         return Err("unexpected reply from the daemon to a fencing request".to_owned());
     };
-    let armed = readiness.iter().find(|of| of.node == node).and_then(|of| of.armed);
-    armed.ok_or_else(|| {
-        format!("the watchdog of {node} is not armed, or not confirmed since a change: it may not reset the node")
-    })
+    let readiness = readiness.into_iter().find(|of| of.node == node).ok_or(format!("there is no node {node}"))?;
+    readiness.armed.ok_or_else(|| readiness.unarmed.unwrap_or(format!("the watchdog of {node} is not armed")))
 }

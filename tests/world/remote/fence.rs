@@ -60,7 +60,7 @@ impl World {
                     self.machines[at].daemon.iter().flat_map(|daemon| daemon.node.cib().fencing().readiness());
                 let armed = readiness.filter(|it| it.node.as_str() == NAME).find_map(|it| it.armed);
                 let ends = armed.filter(|_| waits).map_or(5 * MS, |timeout| micros(time_until_off(timeout)));
-                CallResult { acts: None, ends, exit: Exit::Code(armed.is_none().into()) }
+                CallResult { acts: None, ends, exit: Exit::Code((waits && armed.is_none()).into()) }
             }
         }
     }

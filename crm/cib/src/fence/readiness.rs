@@ -1,11 +1,12 @@
 //! Readiness for fencing: whether each node could be fenced now. [`Fencing::device_problem`] judges each device from
 //! checks, attempts and wrong reports.
 
-use crate::{ChangeNews, Cib, Fencing, FencingMut, FencingStatus};
+use crate::{ChangeNews, Cib, Fencing, FencingMut, FencingStatus, Generation, NodeState, ViewContext};
 use api::{DeviceAnswer, DeviceReadiness, Readiness};
-use config::{Config, Confirm, DeviceId, Level, NodeId};
+use config::{Config, Confirm, Device, DeviceId, Level, NodeId};
 use fencing::{DeviceCheck, FencingAttempt, sbd, watchdog};
 use membership::Incarnation;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 impl FencingStatus {
@@ -19,23 +20,6 @@ impl FencingStatus {
             |check: &DeviceCheck| check.target == attempt.target && attempt.devices.contains(&check.device);
         self.answers.retain(|answer| answer.check.result.is_ok() || !was_called(&answer.check));
         self.failed_calls.retain(|call| !was_called(call));
-    }
-
-    /// Records that a node armed or disarmed its watchdog.
-    pub(crate) fn record_watchdog(
-        &mut self,
-        node: &NodeId,
-        incarnation: Incarnation,
-        timeout: Option<Duration>,
-    ) -> Option<ChangeNews> {
-        let known = &mut self.armed;
-        let before = known.get(node).copied();
-        let now = timeout.map(|timeout| (incarnation, timeout));
-        match now {
-            Some(now) => drop(known.insert(node.clone(), now)),
-            None => drop(known.remove(node)),
-        }
-        (before != now).then(|| ChangeNews::Armed { node: node.clone(), armed: timeout.is_some() })
     }
 }
 
@@ -71,6 +55,7 @@ impl<'c> Fencing<'c> {
                 is_switching_on: self.status.is_switching_on(node),
                 on_failure: self.status.power_on.get(node).and_then(|it| it.last_failure.clone()),
                 armed: self.watchdog_timeout(node),
+                unarmed: self.cluster.config.devices.keys().find_map(|device| self.watchdog_problem(node, device)),
             }
         });
         readiness.collect()
@@ -98,11 +83,13 @@ impl<'c> Fencing<'c> {
             let why = self.status.failed_call(node, device)?.result.as_ref().err()?;
             Some(format!("{why}; after the repair: paceline fencing test {node}"))
         };
-        self.barred_because(node, device).or_else(untested).or_else(|| {
-            let answers = || self.device_answers(node, device);
-            let first = answers().next().filter(|_| answers().all(|it| it.check.result.is_err()))?;
-            first.check.result.clone().err()
-        })
+        self.barred_because(node, device).or_else(|| self.watchdog_problem(node, device)).or_else(untested).or_else(
+            || {
+                let answers = || self.device_answers(node, device);
+                let first = answers().next().filter(|_| answers().all(|it| it.check.result.is_err()))?;
+                first.check.result.clone().err()
+            },
+        )
     }
 
     /// Returns the first level with a device that has failed to fence the running node.
@@ -114,7 +101,7 @@ impl<'c> Fencing<'c> {
 
     /// Returns the replies of a device that still count.
     fn device_answers(self, target: &NodeId, device: &DeviceId) -> impl Iterator<Item = &'c DeviceAnswer> {
-        let counts = self.barred_because(target, device).is_none();
+        let counts = self.barred_because(target, device).is_none() && self.watchdog_problem(target, device).is_none();
         let about = move |it: &&DeviceAnswer| counts && it.check.target == *target && it.check.device == *device;
         self.status
             .answers
@@ -129,8 +116,43 @@ impl<'c> Fencing<'c> {
     fn watchdog_timeout(self, node: &NodeId) -> Option<Duration> {
         let is_decided =
             !self.votes.roll().electorates().any(|it| it.two_node) || sbd::slot_of(self.cluster.config, node).is_some();
+        self.armed_timeout(node).filter(|_| is_decided)
+    }
+
+    /// Returns the timeout with which the last daemon of a node has armed its watchdog. A node that was not seen since
+    /// the cold start has done so, or runs nothing, if it is stored as guarded.
+    fn armed_timeout(self, node: &NodeId) -> Option<Duration> {
+        if self.cluster.nodes.get(node)?.state == NodeState::Unseen {
+            return Some(watchdog::watchdog_of(self.cluster.config, self.guarded.get(node)?)?.timeout);
+        }
         let (incarnation, timeout) = self.status.armed.get(node)?;
-        (is_decided && self.cluster.nodes.last_incarnation(node) == Some(*incarnation)).then_some(*timeout)
+        (self.cluster.nodes.last_incarnation(node) == Some(*incarnation)).then_some(*timeout)
+    }
+
+    /// Returns the next value of [`Durable::guarded`](crate::Durable::guarded). A node that is off starts nothing
+    /// before a later version is secured. While quorum is forced, missing nodes may have a quorum of their own.
+    pub(crate) fn guarded_nodes(self) -> BTreeSet<NodeId> {
+        let nodes = self.cluster.nodes.keys().filter(|_| self.votes.forced.is_none());
+        let nodes = nodes.filter(|node| self.cluster.nodes.is_off(node) || self.armed_timeout(node).is_some());
+        nodes.filter(|node| watchdog::watchdog_of(self.cluster.config, node).is_some()).cloned().collect()
+    }
+
+    /// Returns the reason why a device that needs the watchdog of a node cannot rely on it.
+    fn watchdog_problem(self, node: &NodeId, device: &DeviceId) -> Option<String> {
+        let device =
+            self.cluster.config.devices.get(device).filter(|it| it.needs_watchdog() && it.plugs.contains_key(node))?;
+        let why = match self.cluster.nodes.get(node)?.state {
+            _ if self.watchdog_timeout(node).is_some() || sbd::trusts_daemon(device) => return None,
+            NodeState::Offline => return None,
+            _ if self.cluster.is_in_maintenance(node) => "is not armed in maintenance mode",
+            NodeState::Unseen if self.votes.forced.is_some() => "proves nothing after quorum was forced",
+            _ if self.armed_timeout(node).is_some() => "proves nothing with two-node",
+            NodeState::Unseen => "was not armed with the present settings before the cluster started",
+            _ => "is not armed, or not confirmed since a change",
+        };
+        let hint = format!("; if {node} is off, run: paceline fencing confirm {node}");
+        let hint = if self.cluster.nodes.online_incarnation(node).is_some() { "" } else { &hint };
+        Some(format!("the watchdog of {node} {why}{hint}"))
     }
 
     /// Returns `true` if an online node must arm a watchdog, and has not. Nothing may start there.
@@ -143,6 +165,26 @@ impl<'c> Fencing<'c> {
 }
 
 impl FencingMut<'_> {
+    /// Records that a node armed or disarmed its watchdog.
+    pub(crate) fn record_watchdog(
+        &mut self,
+        node: &NodeId,
+        incarnation: Incarnation,
+        timeout: Option<Duration>,
+    ) -> Option<ChangeNews> {
+        let now = timeout.map(|timeout| (incarnation, timeout));
+        let before = match now {
+            Some(now) => self.status.armed.insert(node.clone(), now),
+            None => self.status.armed.remove(node),
+        };
+        // Attempts may have failed because the watchdog was not armed.
+        let is_watchdog = |name: &DeviceId| self.cluster.config.devices.get(name).is_some_and(Device::needs_watchdog);
+        self.status
+            .answers
+            .retain(|it| !(it.check.is_attempt && it.check.target == *node && is_watchdog(&it.check.device)));
+        (before != now).then(|| ChangeNews::Armed { node: node.clone(), armed: timeout.is_some() })
+    }
+
     /// Records the reply of a fence device to a member.
     pub(crate) fn record_device_check(&mut self, check: &DeviceCheck, wall_ms: u64) {
         let covers =
@@ -177,6 +219,18 @@ impl FencingMut<'_> {
 }
 
 impl Cib {
+    /// Stores the guarded nodes after a change, before which the version was `before`.
+    pub(crate) fn store_guarded_nodes(&mut self, news: &ChangeNews, before: Generation, context: ViewContext) {
+        if self.durable.generation != before {
+            self.durable.guarded = self.fencing().guarded_nodes();
+        } else if matches!(news, ChangeNews::Armed { .. })
+            && context.quorate
+            && self.durable.guarded != self.fencing().guarded_nodes()
+        {
+            self.create_version(context);
+        }
+    }
+
     /// Drops replies of fence devices that the new file changes, and entries of watchdogs that have to be armed again
     /// for it.
     pub(crate) fn drop_outdated_answers(&mut self, before: &Config) {
@@ -185,6 +239,7 @@ impl Cib {
         let rule = |config: &Config, node: &NodeId| (watchdog::watchdog_of(config, node), sbd::slot_of(config, node));
         let is_same = |node: &NodeId| rule(&self.config, node) == rule(before, node);
         self.status.fencing.armed.retain(|node, _| is_same(node));
+        self.durable.guarded.retain(is_same);
         let applies = |DeviceCheck { device, target, .. }: &DeviceCheck| {
             nodes.contains_key(target)
                 && devices.contains_key(device)
@@ -213,9 +268,9 @@ mod tests {
         let mut cib = cib_of(FILE.to_owned());
         let alpha = NodeId::new("alpha").unwrap();
         let timeout = Some(Duration::from_secs(10));
-        cib.status.fencing.record_watchdog(&alpha, Incarnation(7), timeout);
+        cib.fencing_mut().record_watchdog(&alpha, Incarnation(7), timeout);
         assert_eq!(cib.fencing().watchdog_timeout(&alpha), None, "another life armed it");
-        cib.status.fencing.record_watchdog(&alpha, Incarnation(1), timeout);
+        cib.fencing_mut().record_watchdog(&alpha, Incarnation(1), timeout);
         assert_eq!(cib.fencing().watchdog_timeout(&alpha), timeout);
         for (counter, mode) in [(1, Some(NodeMode::Maintenance)), (2, None)] {
             let change = CibChange::Override(OverrideEdit::Node { node: alpha.clone(), mode });
@@ -234,12 +289,12 @@ mod tests {
         let mut cib = cib_of(FILE.replace("nodes.gamma.", "nodes.gamma.role = \"remote\"\nnodes.gamma."));
         let (alpha, gamma, timeout) = (node("alpha"), node("gamma"), Some(Duration::from_secs(10)));
         begin(&mut cib, &[("alpha", 1), ("gamma", 3)]);
-        cib.status.fencing.record_watchdog(&gamma, Incarnation(3), timeout);
+        cib.fencing_mut().record_watchdog(&gamma, Incarnation(3), timeout);
         let (nodes, given_up) = ([alpha.clone()].into(), cib.cluster().nodes_to_give_up());
         let forced = ForcedQuorum { view: 7, nodes, vouched: given_up.clone(), given_up, by: alpha, wall_ms: 1 };
         cib.force_quorum(&forced, None, MINORITY).unwrap();
         assert_eq!(cib.fencing().watchdog_timeout(&gamma), None);
-        cib.status.fencing.record_watchdog(&gamma, Incarnation(3), timeout);
+        cib.fencing_mut().record_watchdog(&gamma, Incarnation(3), timeout);
         assert_eq!(cib.fencing().watchdog_timeout(&gamma), timeout);
     }
 
@@ -255,7 +310,7 @@ mod tests {
         let mut cib = cib_of(file("/dev/sdb"));
         let alpha = NodeId::new("alpha").unwrap();
         let timeout = Some(Duration::from_secs(5));
-        cib.status.fencing.record_watchdog(&alpha, Incarnation(1), timeout);
+        cib.fencing_mut().record_watchdog(&alpha, Incarnation(1), timeout);
         assert_eq!(cib.fencing().watchdog_timeout(&alpha), timeout);
         let before =
             std::mem::replace(&mut cib.config, std::sync::Arc::new(config::parse(&file("/dev/sdc")).config.unwrap()));

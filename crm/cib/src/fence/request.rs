@@ -203,6 +203,12 @@ impl Cib {
     ) -> Option<ChangeNews> {
         let request = self.status.fencing.open.remove(&id)?;
         let sent = self.status.nodes.possibly_migrated(&self.definitions, &request.target);
+        // A node that leaves with unmanaged services disarms its watchdog. In maintenance mode, it is guarded only if
+        // it was off.
+        let is_watchdog = |name: &DeviceId| self.config.devices.get(name).is_some_and(config::Device::needs_watchdog);
+        let may_run_unmanaged = request.incarnation.is_none()
+            && attempt.is_some_and(|it| it.devices.iter().any(is_watchdog))
+            && !self.cluster().is_in_maintenance(&request.target);
         if let Some(node) = self.status.nodes.get_mut(&request.target) {
             let same = match node.state {
                 NodeState::Unseen => request.incarnation.is_none(),
@@ -215,7 +221,7 @@ impl Cib {
                 node.mark_offline();
                 node.was_fenced = true;
                 self.recheck_resources(&sent);
-                self.clear_marks(&request.target);
+                self.replace_marks(&request.target, may_run_unmanaged.then_some(crate::Mark::Failed));
                 if attempt.is_none() || self.cluster().manages_nothing(&request.target) {
                     self.probe_maintenance_nodes(None);
                 }

@@ -357,9 +357,11 @@ impl Cib {
         }
     }
 
-    /// Deletes the marks of a node that is off.
-    pub(crate) fn clear_marks(&mut self, node: &NodeId) {
-        Vec::from_iter(self.status.unverified.keys().cloned()).iter().for_each(|it| self.set_mark(it, node, None));
+    /// Replaces or deletes the marks of a node that was fenced.
+    pub(crate) fn replace_marks(&mut self, node: &NodeId, mark: Option<Mark>) {
+        for name in Vec::from_iter(self.status.unverified.keys().cloned()) {
+            self.set_mark(&name, node, self.mark(&name, node).and(mark));
+        }
     }
 
     /// Stores the marks after a change, before which the version was `before`. The end of a due mark needs no version

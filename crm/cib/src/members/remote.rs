@@ -409,7 +409,7 @@ impl Cib {
             RemoteReport::Armed(timeout) => {
                 // The members wait for twice this time, so the node must not choose it.
                 let configured = fencing::watchdog::watchdog_of(&self.config, node).map(|watchdog| watchdog.timeout);
-                self.status.fencing.record_watchdog(node, incarnation, timeout.filter(|_| *timeout == configured))
+                self.fencing_mut().record_watchdog(node, incarnation, timeout.filter(|_| *timeout == configured))
             }
             RemoteReport::JobEnded { job, number, end } => {
                 self.jobs().current_run(job).filter(|run| run.node == *node)?;

@@ -72,6 +72,7 @@ impl Cib {
         self.durable.redefined.retain(|(node, _)| may_run_services(node));
         self.durable.wrong_reports.clone_from(&self.status.fencing.wrong);
         self.durable.failed_calls.clone_from(&self.status.fencing.failed_calls);
+        self.durable.guarded = self.fencing().guarded_nodes();
         self.durable.last_incident = self.durable.last_incident.max(self.status.incidents.last);
     }
 }

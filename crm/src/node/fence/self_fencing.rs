@@ -5,9 +5,10 @@ use crate::node::{Effect, Member};
 use crate::shell::Moment;
 use cib::{CibChange, NodeStatus};
 use config::{FencingReaction, NodeId};
+use fencing::sbd::{DiskSlot, slot_of};
 use fencing::watchdog::{Watchdog, watchdog_of};
 use membership::{Electorate, RingId};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// State of this node's watchdog.
 #[derive(Debug, Default)]
@@ -16,17 +17,45 @@ pub(crate) struct WatchdogState {
     pub(crate) armed: Option<Duration>,
     /// View of the last report and the timeout in it, until all members know it.
     reported: Option<(u64, Option<Duration>)>,
+    /// Rule that this node follows.
+    pub(crate) rule: ResetRule,
+    /// Time since which this node has no quorum.
+    without_quorum: Option<Instant>,
+}
+
+/// Means by which this node resets itself.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct ResetRule {
+    pub(crate) watchdog: Option<Watchdog>,
+    pub(crate) slot: Option<DiskSlot>,
+}
+
+/// Returns the rule in the latest version of the CIB. The watchdog is not used in maintenance mode.
+fn latest_rule(member: &Member) -> ResetRule {
+    let (cib, me) = (member.cib(), &member.me);
+    let watchdog = watchdog_of(&cib.config, me).filter(|_| !cib.cluster().is_in_maintenance(me));
+    ResetRule { watchdog, slot: slot_of(&cib.config, me) }
 }
 
 impl WatchdogState {
-    /// Reports the timeout of this node's armed watchdog, if the other members know a different one.
-    pub(crate) fn report(&mut self, member: &mut Member) {
+    /// Follows the CIB, and reports the timeout of the armed watchdog if the other members know a different one.
+    pub(crate) fn update(&mut self, member: &mut Member, now: Moment) {
+        self.without_quorum = self.without_quorum.or(Some(now.at)).filter(|_| !member.is_quorate());
+        // Until a change is secured, a cold start can return to a version that relies on the old rule.
+        let latest = latest_rule(member);
+        let is_followed = latest == self.rule
+            || self.armed.is_none()
+            || member.controller.is_secured(member.cib().durable.generation);
+        if is_followed {
+            self.rule = latest;
+        }
         let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else { return };
         let incarnation = member.controller.incarnation();
         let known = member.cib().status.fencing.armed.get(&member.me);
         let known = known.filter(|(known, _)| *known == incarnation).map(|(_, timeout)| *timeout);
         // While the watchdog must be disarmed or get another timeout, other nodes must not rely on it.
-        let timeout = watchdog(member).map(|wanted| wanted.timeout).filter(|timeout| Some(*timeout) == self.armed);
+        let timeout =
+            self.rule.watchdog.as_ref().map(|it| it.timeout).filter(|it| is_followed && Some(*it) == self.armed);
         if known == timeout {
             self.reported = None;
         } else if self.reported != Some((view, timeout)) {
@@ -35,26 +64,31 @@ impl WatchdogState {
             member.controller.submit_change(CibChange::Armed { node, incarnation, timeout });
         }
     }
+
+    /// Returns `false` if services run here, and a change of the rule is not secured.
+    pub(crate) fn may_disarm(&self, member: &Member) -> bool {
+        self.rule == latest_rule(member) || is_idle(member)
+    }
+
+    /// See [`crate::node::Node::may_keep_running`].
+    pub(crate) fn may_keep_running(&self, member: &Member, now: Instant, ring: Option<&RingId>) -> bool {
+        let incarnation = member.controller.incarnation();
+        let mut open = member.cib().status.fencing.open.values().filter(|request| request.target == member.me);
+        let is_condemned = open.any(|request| request.incarnation.is_none_or(|meant| meant == incarnation));
+        let is_present = ring.is_some() && ring == member.view().map(|view| &view.ring);
+        // The other nodes may boot without contact to this one. They fence it only after this time.
+        let has_time =
+            self.without_quorum.is_some_and(|since| now < since + member.cib().config.properties.dc_deadtime);
+        !is_condemned && (is_present && (has_quorum(member) || has_time && is_last_online(member)) || is_idle(member))
+    }
 }
 
-/// See [`crate::node::Node::watchdog`].
-pub(crate) fn watchdog(member: &Member) -> Option<Watchdog> {
-    watchdog_of(&member.cib().config, &member.me).filter(|_| !member.cib().cluster().is_in_maintenance(&member.me))
+fn is_idle(member: &Member) -> bool {
+    member.cib().status.nodes.get(&member.me).is_none_or(NodeStatus::is_idle)
 }
 
-/// See [`crate::node::Node::may_keep_running`].
-pub(crate) fn may_keep_running(member: &Member, ring: Option<&RingId>) -> bool {
-    let incarnation = member.controller.incarnation();
-    let mut open = member.cib().status.fencing.open.values().filter(|request| request.target == member.me);
-    let is_condemned = open.any(|request| request.incarnation.is_none_or(|meant| meant == incarnation));
-    let is_present = ring.is_some() && ring == member.view().map(|view| &view.ring);
-    !is_condemned
-        && (is_present && (has_quorum(member) || is_last_online(member))
-            || member.cib().status.nodes.get(&member.me).is_none_or(NodeStatus::is_idle))
-}
-
-/// Returns `true` if every other node is known to be off, as when the whole cluster shuts down: then no other node
-/// can start what runs here. Vote-only nodes must be online, because they could vote for another partition.
+/// Returns `true` if every other node is known to be off, as when the whole cluster shuts down.
+/// Vote-only nodes must be online, because they could vote for another partition.
 fn is_last_online(member: &Member) -> bool {
     let cib = member.cib();
     let mut voters = cib.config.nodes.keys().filter(|node| cib.cluster().is_vote_only(node));

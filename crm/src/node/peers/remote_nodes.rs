@@ -15,7 +15,7 @@ use api::replication::{REPLICATION, REPLICATION_LAG};
 use api::{Attribute, AttributeTarget, HostReport};
 use cib::{ChangeNews, Cib, CibChange, RemoteChange, RemoteSession};
 use config::{AgentRef, Config, Job, NodeId, ResourceId, SecretId, SecretValues, Service};
-use fencing::watchdog::watchdog_of;
+use fencing::watchdog::{Watchdog, watchdog_of};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -58,6 +58,8 @@ struct RemoteLink {
     reported: Option<u64>,
     /// `true` if the CIB has had another incarnation since that report, and so may have forgotten it.
     was_outdated: bool,
+    /// Watchdog of the node in the last secured version; `None` if there was no such version yet.
+    secured_watchdog: Option<Option<Watchdog>>,
     /// Last notice, without orders, reports, and the lists that are the same for all nodes.
     notice: Option<ViewNotice>,
     /// Number of the last report that was confirmed.
@@ -201,6 +203,7 @@ impl RemoteNodes {
                     silent_until: None,
                     reported: None,
                     was_outdated: false,
+                    secured_watchdog: None,
                     notice: None,
                     recorded: 0,
                     file: None,
@@ -414,6 +417,7 @@ impl RemoteNodes {
             self.links.values_mut().for_each(|link| link.notice = None);
         }
         let access = (!cib.durable.secrets.is_empty()).then(|| secret_access(cib, now.wall_ms));
+        let is_secured = member.controller.is_secured(cib.durable.generation);
         self.links.retain(|node, link| {
             let incarnation = link.session.incarnation;
             let status = cib.status.nodes.get(node);
@@ -458,12 +462,17 @@ impl RemoteNodes {
             }
             let recorded = cib.status.nodes.last_remote_report(node, incarnation);
             let watchdog = watchdog_of(&cib.config, node).filter(|_| !cib.cluster().is_in_maintenance(node));
+            if is_secured {
+                link.secured_watchdog = Some(watchdog.clone());
+            }
+            let keeps_watchdog = link.secured_watchdog.as_ref() != Some(&watchdog);
             let armed = cib.status.fencing.armed.get(node).filter(|(by, _)| *by == incarnation).map(|(_, it)| *it);
             let (jobs, reboot) = (link.job_runs(member, node), cib.remote_reboot(node));
             let called_off = cib.fencing().reports_to_disprove(node).collect();
             let has_key_problem = status.is_some_and(|status| !status.risks.is_empty());
             let mut notice =
                 ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
+            notice.keeps_watchdog = keeps_watchdog;
             notice.images = status.map(|status| status.images.clone()).unwrap_or_default();
             notice.needs_inventory =
                 cib.durable.inventory_due.contains(node) && cib.cluster().unknown_services(node).next().is_none();

@@ -98,8 +98,15 @@ impl LeaveProgress {
                 let empty = member.controller.synced().is_some()
                     && announced
                     && cib.cluster().runs_nothing_except(&member.me, &unmanaged);
+                // Without quorum, their watchdogs could reset other leaving nodes before their services have stopped.
+                let slower = cib.status.nodes.online().filter(|(name, it)| {
+                    it.leaving
+                        && cib.status.fencing.armed.contains_key(*name)
+                        && !cib.cluster().runs_nothing_except(name, &unmanaged)
+                });
+                let slower: Vec<_> = slower.map(|(_, it)| it).collect();
                 // Every order has a timeout, so this ends.
-                if member.is_synced() && cib.status.nodes.get(&member.me).is_some_and(cib::NodeStatus::is_busy) {
+                if member.is_synced() && cib.status.nodes.get(&member.me).iter().chain(&slower).any(|it| it.is_busy()) {
                     *deadline = (*deadline).max(now.at + STOP_GRACE);
                 }
                 *is_held = empty && member.clients.hold.is_some();
@@ -111,8 +118,9 @@ impl LeaveProgress {
                 // A member that has just returned needs its vote to continue without this one.
                 let is_counting = cib.votes().roll().pending.is_some()
                     || cib.votes().wanted_electorate().is_some_and(|(_, grows)| grows);
-                let is_needed =
-                    empty && member.is_quorate() && (is_counting || cib.needs_leaving_members() || remote.awaits_end());
+                let is_needed = empty
+                    && member.is_quorate()
+                    && (is_counting || cib.needs_leaving_members() || remote.awaits_end() || !slower.is_empty());
                 if !(apart || empty && !is_needed && !cib.awaits_last_probes(&member.me) || late) {
                     return;
                 }

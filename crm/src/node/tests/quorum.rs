@@ -84,7 +84,7 @@ fn of_two_nodes_quorum_keeps_none_alive_before_the_other_is_off() {
     cluster.pass(Duration::from_secs(60));
     let incarnations = |cluster: &Cluster| {
         let alpha = &cluster.nodes[&node("alpha")];
-        alpha.may_keep_running(alpha.view().map(|view| &view.ring))
+        alpha.may_keep_running(cluster.now.at, alpha.view().map(|view| &view.ring))
     };
     assert!(incarnations(&cluster) && cluster.place("web").as_deref() == Some("alpha"));
     cluster.power_off("beta");

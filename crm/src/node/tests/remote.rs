@@ -76,6 +76,10 @@ impl RemoteHosts {
 }
 
 impl Cluster {
+    pub(super) fn remote_node(&self, name: &str) -> &RemoteNode {
+        &self.remote.hosts[&node(name)].machine
+    }
+
     /// Starts the daemon of a remote node.
     pub(super) fn boot_remote(&mut self, name: &str) {
         self.remote.starts += 1;
@@ -503,14 +507,10 @@ fn connections_count_again_after_a_late_report_of_an_earlier_daemon() {
 }
 
 #[test]
-fn the_last_of_many_remote_nodes_gets_more_time_at_a_cold_start() {
-    let others: Vec<String> = (0..40).map(|at| format!("r{at}")).collect();
-    let table = |(at, name)| format!("[nodes.{name}]\naddresses = ['10.0.1.{at}']\nrole = 'remote'\n");
-    let tables: String = (1..).zip(&others).map(table).collect();
-    let mut cluster = Cluster::new(THREE, &file(THREE, &format!("{}{tables}{}", far(), service("web"))));
-    others.iter().for_each(|name| cluster.boot_remote(name));
+fn a_remote_node_gets_as_long_to_boot_as_a_member() {
+    let mut cluster = Cluster::new(THREE, &file(THREE, &(far() + &service("web"))));
     cluster.join(&[THREE]);
-    cluster.pass(Duration::from_secs(5));
+    cluster.pass(Duration::from_secs(19));
     assert!(cluster.fenced.is_empty());
     cluster.pass(Duration::from_secs(2));
     assert_eq!(cluster.fenced, [node("far")]);
@@ -674,7 +674,7 @@ fn a_remote_node_that_is_off_at_a_cold_start_delays_only_what_may_run_there() {
     cluster.join(&[THREE]);
     cluster.settle();
     assert!(cluster.place("db").is_some() && cluster.place("web").is_none(), "{}", cluster.last_events(40));
-    cluster.pass(Duration::from_secs(4));
+    cluster.pass(Duration::from_secs(21));
     assert!(cluster.place("web").is_some() && cluster.fenced == [node("far")], "{}", cluster.last_events(40));
 }
 

@@ -253,7 +253,7 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             (EventKind::Configuration, Some(node.to_string()), format!("{node} counts as stable again"))
         }
         ChangeNews::DeviceWrong(report) => {
-            (EventKind::Configuration, Some(report.target.to_string()), report.describe_error())
+            (EventKind::Configuration, Some(report.target.to_string()), report.describe_error(&cib.config))
         }
         ChangeNews::SwitchedOn(OnAttempt { call: OnCall { node, device, .. }, by, result, elapsed }) => {
             let text = match result {

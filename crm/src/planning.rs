@@ -26,6 +26,7 @@ mod secret_access;
 mod settings;
 mod slow_instances;
 mod status;
+mod survivors;
 mod takeover;
 mod ticket;
 mod unprobed;
@@ -115,10 +116,18 @@ pub fn schedule(situation: &Situation<'_>) -> Result<Schedule, UnsafePlan> {
     let input = situation.with_settings(&settings);
     let facts = scheduler::facts::read_with(&input, settings.facts());
     let answer = scheduler::plan_facts(&facts);
-    let Some(input) = guest::with_ending_in_standby(situation.cib, &input, &answer) else {
-        return complete_schedule(situation, &facts, answer);
-    };
-    let facts = scheduler::facts::read(&input);
+    let whole = match guest::with_ending_in_standby(situation.cib, &input, &answer) {
+        Some(input) => schedule_input(situation, &input),
+        None => complete_schedule(situation, &facts, answer),
+    }?;
+    Ok(match survivors::plan_stops(situation, &input) {
+        Some(Schedule { graph, waits, .. }) => Schedule { graph, waits, ..whole },
+        None => whole,
+    })
+}
+
+fn schedule_input(situation: &Situation<'_>, input: &input::Situation) -> Result<Schedule, UnsafePlan> {
+    let facts = scheduler::facts::read(input);
     complete_schedule(situation, &facts, scheduler::plan_facts(&facts))
 }
 

@@ -491,7 +491,7 @@ impl Fencer {
             if (is_online || self.ended.contains(&report.target)) && (*until > now || !self.may_time_out(request)) {
                 return;
             }
-            error = is_online.then(|| report.describe_error());
+            error = self.config.as_ref().filter(|_| is_online).map(|config| report.describe_error(config));
         }
         let attempt = match error {
             Some(why) => FencingAttempt { result: Err(why), wirings: BTreeMap::new(), ..attempt.clone() },

@@ -54,17 +54,31 @@ impl OffReport {
 
     /// Describes the error of the devices, if the node was running.
     #[must_use]
-    pub fn describe_error(&self) -> String {
+    pub fn describe_error(&self, config: &Config) -> String {
         let (devices, target) = (self.device_names(), &self.target);
+        let cause = if self.has_watchdog(config) {
+            "its watchdog does not reset it"
+        } else {
+            "the plug may belong to another host"
+        };
         match self.source {
             ReportSource::Check => describe_wrong_state(&devices, target),
             ReportSource::Confirmation => format!(
-                "{target} was confirmed off by {devices}, but it was running: the plug may belong to another host"
+                "{target} was confirmed off by {devices}, but it was running: its host was paused or restored from a \
+                 snapshot, or {cause}"
             ),
             ReportSource::LostCaller => {
                 format!("the node that fenced {target} with {devices} was lost twice: the plug may be its own")
             }
         }
+    }
+
+    /// Returns `true` if one of the devices relies on the watchdog of the node.
+    #[must_use]
+    pub fn has_watchdog(&self, config: &Config) -> bool {
+        let mut wirings =
+            config.devices.values().filter(|it| it.needs_watchdog()).filter_map(|it| wiring(it, &self.target));
+        wirings.any(|it| self.is_from(&self.target, it))
     }
 
     /// Returns `true` if the devices have confirmed a fencing.
@@ -103,5 +117,5 @@ pub fn barred_because(config: &Config, wrong: &[OffReport], target: &NodeId, dev
         return Some(format!("{} is disabled", device.name));
     }
     let is_own = |report: &&OffReport| wiring(device, target).is_some_and(|it| report.is_from(target, it));
-    wrong.iter().filter(is_own).find(|report| report.applies_to(config)).map(OffReport::describe_error)
+    wrong.iter().filter(is_own).find(|report| report.applies_to(config)).map(|it| it.describe_error(config))
 }

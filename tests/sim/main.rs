@@ -7,6 +7,7 @@
 //! sim --seed X [--trace]        one seed, with a line per event (--frames: also for every frame)
 //!     [--mutation NAME]         with an injected bug
 //!     [--duel]                  two nodes that lose contact
+//!     [--pause]                 a long pause of a host that has only a watchdog
 //!     [--files]                 random cluster files that change while services run
 //!     [--planned]               planned work and bad releases, compared with the previews
 //!     [--answers]               commands and faults, with a judge for health, `--wait`, previews and outages
@@ -31,7 +32,7 @@ use world::{Detail, Mutation, Violation, World, WorldOptions, WorldOutcome};
 type SeedCounts = ([u64; 2], u64);
 const FEW_SEEDS: SeedCounts = ([4, 4], 0);
 const USUAL_SEEDS: SeedCounts = ([50, 150], 50);
-/// Seeds with two nodes that lose contact.
+/// Seeds with two nodes that lose contact, and with a long pause.
 const DUEL_SEEDS: SeedCounts = ([20, 200], 0);
 /// Seeds with random cluster files.
 const FILE_SEEDS: SeedCounts = ([40, 40], 1_000);
@@ -166,6 +167,8 @@ struct Arguments {
     #[arg(long)]
     duel: bool,
     #[arg(long)]
+    pause: bool,
+    #[arg(long)]
     files: bool,
     #[arg(long)]
     planned: bool,
@@ -194,6 +197,7 @@ impl Arguments {
         WorldOptions {
             mutation,
             duel,
+            pause: self.pause,
             files,
             planned: planned || answers,
             answers,
@@ -283,6 +287,7 @@ fn run_tests() -> ExitCode {
         test("a few seeds of availability", Depth::Always, FEW_SEEDS, &[], availability),
         test("seeds", slow, USUAL_SEEDS, &FAILED_SEEDS, usual),
         test("the right one of two nodes survives", slow, DUEL_SEEDS, &[], duel),
+        test("healthy services stay after a long pause", slow, DUEL_SEEDS, &[], WorldOptions { pause: true, ..usual }),
         test("laws of cluster files", slow, FILE_SEEDS, &FAILED_FILE_SEEDS, files),
         test("planned work", slow, PLANNED_SEEDS, &FAILED_PLANNED_SEEDS, planned),
         test("answers", slow, PLANNED_SEEDS, FAILED_ANSWER_SEEDS, WorldOptions { answers: true, ..planned }),
@@ -394,6 +399,8 @@ fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> boo
             "--- end of the trace of seed {seed}; full trace: cargo xtask sim --seed {seed} --trace{}",
             if options.duel {
                 " --duel"
+            } else if options.pause {
+                " --pause"
             } else if options.releases {
                 " --releases"
             } else if options.rare {

@@ -52,6 +52,8 @@ pub(crate) enum WorldEvent {
     Ambush { at: usize, run_id: u64, ambush: TriggeredFault },
     /// The next node of a cascade of failures is isolated.
     CutOff { at: usize },
+    /// The next stage of a long pause begins.
+    LongPause,
     /// The connection between the two nodes of a duel is cut.
     CableCut,
     /// One of the two nodes of a duel must be off by now.
@@ -103,6 +105,7 @@ impl WorldEvent {
             | WorldEvent::Handshake { .. }
             | WorldEvent::Ambush { .. }
             | WorldEvent::CutOff { .. }
+            | WorldEvent::LongPause
             | WorldEvent::CableCut
             | WorldEvent::DuelOver
             | WorldEvent::Fault

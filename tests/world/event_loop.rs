@@ -75,13 +75,14 @@ impl World {
     }
 
     pub(crate) fn wake_ring(&mut self, at: usize, run_id: u64) {
+        let lag = self.lag(at);
         let now = self.clock.now();
         let Some(daemon) = self.machines[at].daemon.as_mut().filter(|daemon| daemon.run_id == run_id) else { return };
         if daemon.ring_wake != Some(now) {
             return;
         }
         daemon.ring_wake = None;
-        if daemon.ring.deadline().is_some_and(|deadline| self.clock.to_virtual(deadline) <= now) {
+        if daemon.ring.deadline().is_some_and(|deadline| self.clock.to_virtual(deadline + lag) <= now) {
             self.step_ring(at, membership::Input::Wake);
         } else {
             self.schedule_ring_wake(at);
@@ -89,13 +90,14 @@ impl World {
     }
 
     pub(crate) fn wake_node(&mut self, at: usize, run_id: u64) {
+        let lag = self.lag(at);
         let now = self.clock.now();
         let Some(daemon) = self.machines[at].daemon.as_mut().filter(|daemon| daemon.run_id == run_id) else { return };
         if daemon.node_wake != Some(now) {
             return;
         }
         daemon.node_wake = None;
-        if daemon.node.deadline().is_some_and(|deadline| self.clock.to_virtual(deadline) <= now) {
+        if daemon.node.deadline().is_some_and(|deadline| self.clock.to_virtual(deadline + lag) <= now) {
             self.step_node(at, Input::Wake);
         } else {
             self.schedule_node_wake(at);
@@ -104,9 +106,10 @@ impl World {
 
     /// Schedules a wake-up for the ring's deadline. An earlier wake-up is kept, because it checks the deadline again.
     fn schedule_ring_wake(&mut self, at: usize) {
+        let lag = self.lag(at);
         let Some(daemon) = &mut self.machines[at].daemon else { return };
         let Some(deadline) = daemon.ring.deadline() else { return };
-        let when = self.clock.to_virtual(deadline);
+        let when = self.clock.to_virtual(deadline + lag);
         if daemon.ring_wake.is_none_or(|planned| planned > when || planned < self.clock.now()) {
             daemon.ring_wake = Some(when);
             let run_id = daemon.run_id;
@@ -115,9 +118,10 @@ impl World {
     }
 
     fn schedule_node_wake(&mut self, at: usize) {
+        let lag = self.lag(at);
         let Some(daemon) = &mut self.machines[at].daemon else { return };
         let Some(deadline) = daemon.node.deadline() else { return };
-        let when = self.clock.to_virtual(deadline);
+        let when = self.clock.to_virtual(deadline + lag);
         if daemon.node_wake.is_none_or(|planned| planned > when || planned < self.clock.now()) {
             daemon.node_wake = Some(when);
             let run_id = daemon.run_id;
@@ -127,7 +131,7 @@ impl World {
 
     /// Runs one step of a ring and applies its outputs.
     pub(crate) fn step_ring(&mut self, at: usize, input: membership::Input) {
-        let now = self.clock.instant();
+        let now = self.host_instant(at);
         let Some(daemon) = &mut self.machines[at].daemon else { return };
         self.steps += 1;
         let mut outputs = daemon.ring.step(now, input);
@@ -333,7 +337,7 @@ impl World {
     }
 
     fn current_moment(&self, at: usize) -> Moment {
-        Moment { at: self.clock.instant(), wall_ms: self.machines[at].wall_ms + self.clock.now() / MS }
+        Moment { at: self.host_instant(at), wall_ms: self.machines[at].wall_ms + self.clock.now() / MS }
     }
 
     fn check_cib(&mut self, at: usize, place: Option<(membership::RingId, u64)>) {

@@ -166,7 +166,10 @@ impl World {
             FaultKind::Storm => self.crash_several(),
             FaultKind::Stop => {
                 let pause = self.faults.random_time(self.prolong(2 * SECOND));
-                if self.pause_daemon(at) {
+                // A watchdog cannot fence a paused host.
+                let is_host = pause.is_multiple_of(2) && self.operators.file.watchdogs == WatchdogUse::None;
+                let is_paused = if is_host { self.pause_host(at) } else { self.pause_daemon(at) };
+                if is_paused {
                     self.clock.schedule_after(pause, WorldEvent::Undo(FaultEnd::Resume(at)));
                 }
             }

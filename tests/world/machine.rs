@@ -51,6 +51,8 @@ pub(crate) struct Machine {
     pub(crate) daemon: Option<Daemon>,
     /// Events queued while the daemon is stopped (SIGSTOP).
     pub(crate) paused: Option<QueuedEvents>,
+    /// Time for which the clocks of this host have stood still, in microseconds.
+    pub(crate) lag: u64,
     /// Cluster file with which the daemon starts if no state is stored; `None` while the node is not set up.
     pub(crate) file: Option<String>,
     /// Set if the daemon must not start before the faults end.
@@ -60,6 +62,8 @@ pub(crate) struct Machine {
 /// Events queued for a stopped daemon.
 #[derive(Debug, Default)]
 pub(crate) struct QueuedEvents {
+    /// Virtual time since which the whole host is [paused](crate::pause); `None` if only its daemon is stopped.
+    pub(crate) host_since: Option<u64>,
     pub(crate) frames: usize,
     pub(crate) events: Vec<WorldEvent>,
 }

@@ -141,7 +141,7 @@ impl World {
     }
 
     fn new_daemon(&mut self, at: usize, incarnation: Incarnation, durable: Durable) -> Option<Daemon> {
-        let now = self.clock.instant();
+        let now = self.host_instant(at);
         let me = self.machines[at].name.clone();
         let parsed = config::parse(&durable.text);
         let Some(config) = parsed.config else {
@@ -349,6 +349,7 @@ impl World {
         let now = self.clock.now();
         self.operators.restart_timeouts(at, now);
         if let Some(paused) = self.machines[at].paused.take() {
+            paused.host_since.into_iter().for_each(|since| self.resume_clocks(at, now - since));
             self.checks.sides.record_view_end(at);
             note!(self, Some(at), "DAEMON is resumed (SIGCONT) with {} queued events", paused.events.len());
             for mut event in paused.events {

@@ -88,7 +88,7 @@ impl WatchdogUse {
 impl World {
     /// Arms or disarms the watchdog if needed. The daemon does this after each step of its node.
     pub(crate) fn update_watchdog(&mut self, at: usize) {
-        let now = self.clock.instant();
+        let now = self.host_instant(at);
         let Some(daemon) = &mut self.machines[at].daemon else { return };
         let (node, keeper) = (&daemon.node, &mut daemon.watchdog);
         let wanted = node.watchdog();
@@ -122,9 +122,10 @@ impl World {
     }
 
     fn schedule_heartbeat(&mut self, at: usize) {
+        let lag = self.lag(at);
         let Some(daemon) = &mut self.machines[at].daemon else { return };
         let Some(deadline) = daemon.watchdog.deadline() else { return };
-        let when = self.clock.to_virtual(deadline).max(self.clock.now());
+        let when = self.clock.to_virtual(deadline + lag).max(self.clock.now());
         if daemon.sign_planned.is_none_or(|planned| planned > when) {
             daemon.sign_planned = Some(when);
             let run_id = daemon.run_id;
@@ -134,7 +135,7 @@ impl World {
 
     /// If a heartbeat is due, requests the state of the ring. The reply comes a moment later.
     pub(crate) fn prepare_heartbeat(&mut self, at: usize, run_id: u64) {
-        let now = self.clock.instant();
+        let now = self.host_instant(at);
         let Some(daemon) = self.machines[at].daemon.as_mut().filter(|daemon| daemon.run_id == run_id) else { return };
         daemon.sign_planned = None;
         if daemon.watchdog.is_heartbeat_due(now) {
@@ -157,7 +158,7 @@ impl World {
         }
     }
 
-    fn restart_watchdog(&mut self, at: usize, timeout: Duration) {
+    pub(crate) fn restart_watchdog(&mut self, at: usize, timeout: Duration) {
         let expires = self.clock.now() + micros(timeout);
         self.machines[at].watchdog = Some(expires);
         let boots = self.machines[at].boots;
@@ -199,7 +200,8 @@ impl World {
         let machine = &self.machines[target];
         let mut services = machine.running.iter().zip(machine.by_boot);
         let runs = services.any(|(runs, by_boot)| *runs && !by_boot);
-        if !runs && !machine.guest && machine.store != Replica::Leads {
+        // A paused host runs nothing. Other checks apply after its pause.
+        if !runs && !machine.guest && machine.store != Replica::Leads || self.long_pause.is_some() {
             self.checks.record_off(target);
         }
     }

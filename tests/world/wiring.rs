@@ -57,7 +57,7 @@ impl World {
         let cibs = self.machines.iter().filter_map(|machine| Some(machine.daemon.as_ref()?.node.cib()));
         let mut wrong = cibs.flat_map(|cib| &cib.status.fencing.wrong);
         let report = wrong.find(|report| report.device_names() != BOARD).filter(|_| self.mutation.is_none());
-        if let Some(text) = report.map(fencing::OffReport::describe_error) {
+        if let Some(text) = report.map(|report| format!("{report:?}")) {
             self.record_violation(Err(Violation::new("honest_devices_are_trusted", text)));
         }
     }

@@ -18,6 +18,7 @@ use crate::machine::{MAX_QUEUED_FRAMES, Machine, QueuedEvents};
 use crate::mutation::Mutation;
 use crate::network::Network;
 use crate::operators::Operators;
+use crate::pause::LongPause;
 use crate::planned::PlannedWork;
 use crate::recovery::Recovery;
 use crate::releases::Releases;
@@ -44,6 +45,8 @@ const MAX_AT_ONCE: u64 = 20_000;
 pub struct WorldOptions {
     /// `true` to simulate two nodes that lose contact. Exactly one must survive, and there are no other faults.
     pub duel: bool,
+    /// `true` to simulate one long pause of a host that has only a watchdog, without other faults.
+    pub pause: bool,
     /// `true` to simulate changes of random cluster files, without other faults.
     pub files: bool,
     /// `true` to simulate planned work, without faults other than bad releases.
@@ -118,6 +121,7 @@ pub struct World {
     /// `true` if the management boards of nodes lose power together with their nodes.
     pub(crate) boards_share_power: bool,
     pub(crate) duel: Option<Duel>,
+    pub(crate) long_pause: Option<LongPause>,
     /// Random cluster file and its changes, in worlds that have them.
     pub(crate) drawn: Option<DrawnFiles>,
     pub(crate) planned: Option<PlannedWork>,
@@ -160,6 +164,7 @@ impl World {
         let mut rng = Rng::with_seed(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ 0x7061_6365);
         let first = match options {
             WorldOptions { duel: true, .. } => 2,
+            WorldOptions { pause: true, .. } => rng.usize(3..6),
             WorldOptions { files: true, .. } => [3, 3, 2, 4, 5][rng.usize(0..5)],
             WorldOptions { planned: true, .. } | WorldOptions { availability: true, .. } => {
                 [3, 3, 2, 2, 4][rng.usize(0..5)]
@@ -172,8 +177,9 @@ impl World {
         let workload = options.availability.then(|| Workload::new(first, rng.fork()));
         let is_calm = options.files || options.planned || options.availability;
         let watchdogs = if is_calm { WatchdogUse::None } else { WatchdogUse::new(seed, first, options.mutation) };
+        let watchdogs = if options.pause { WatchdogUse::Alone } else { watchdogs };
         file.watchdogs = watchdogs;
-        let is_ordinary = !is_calm && !options.duel && options.mutation.is_none();
+        let is_ordinary = !is_calm && !options.duel && !options.pause && options.mutation.is_none();
         let may_be_remote = is_ordinary && watchdogs == WatchdogUse::None;
         // With `two-node`, a watchdog cannot fence.
         let methods = [RemoteFencing::Power, RemoteFencing::Guest, RemoteFencing::Watchdog];
@@ -195,7 +201,7 @@ impl World {
         file.vote_only = (one_in(4) && first > 2).then(|| rare_rng.usize(0..first));
         let forces_often = (rare_rng.u32(0..3) == 0 && first == 2 && is_ordinary) || options.rare;
         // With `ForgetsRoll`, neither new nodes nor forced quorum may change the voting nodes.
-        let plain = first < 3 || is_calm || wants(Mutation::ForgetsRoll);
+        let plain = first < 3 || options.pause || is_calm || wants(Mutation::ForgetsRoll);
         let moves = !plain && rng.u32(0..3) == 0;
         // Not in the same world: after forced quorum, operators could not tell which history contains a new node.
         let disasters = !moves && (!plain && rng.u32(0..3) == 0 || forces_often);
@@ -237,6 +243,7 @@ impl World {
                 wall_ms: FIRST_WALL_MS + if options.answers { 0 } else { rng.u64(0..20_000) },
                 daemon: None,
                 paused: None,
+                lag: 0,
                 file: (at < first).then(|| text.clone()),
                 stays_down: false,
             })
@@ -256,6 +263,7 @@ impl World {
             board_is_known: false,
             boards_share_power: !is_calm && rng.u32(0..4) == 0,
             duel: options.duel.then(|| Duel::new(&mut rng)),
+            long_pause: options.pause.then(LongPause::default),
             drawn,
             planned,
             workload,
@@ -297,6 +305,9 @@ impl World {
         self.clock.schedule_after(500 * MS, WorldEvent::Look);
         if self.duel.is_some() {
             return self.schedule_duel();
+        }
+        if self.long_pause.is_some() {
+            return self.clock.schedule_after(30 * SECOND, WorldEvent::LongPause);
         }
         if let Some(drawn) = &self.drawn {
             return note!(self, None, "FILE\n{}", drawn.text());
@@ -377,7 +388,7 @@ impl World {
     }
 
     fn handle_event(&mut self, event: WorldEvent) {
-        if let Some(at) = event.handling_node()
+        if let Some(at) = event.handling_node().or_else(|| self.paused_host(&event))
             && let Some(paused) = &mut self.machines[at].paused
         {
             queue_event(paused, event);
@@ -406,6 +417,7 @@ impl World {
             WorldEvent::DaemonExits { .. } => {}
             WorldEvent::Handshake { pair } => self.connect_daemons(pair),
             WorldEvent::Ambush { at, run_id, ambush } => self.cause_triggered_fault(at, run_id, ambush),
+            WorldEvent::LongPause => self.continue_long_pause(),
             WorldEvent::CableCut => self.cut_duel_connection(),
             WorldEvent::DuelOver => self.check_duel(),
             WorldEvent::Fault => self.cause_fault(),
@@ -426,6 +438,9 @@ impl World {
 
     /// Checks that no service runs twice, if a service or the power of a node has changed.
     fn check_services(&mut self) {
+        if self.long_pause.is_some() {
+            return self.healthy_copies_stay();
+        }
         self.honest_devices_are_trusted();
         if std::mem::take(&mut self.moved) {
             let known = |machine: &Machine| std::array::from_fn(|at| machine.running[at] && !machine.by_boot[at]);

@@ -41,7 +41,7 @@ enum XtaskCommand {
     Nightly(nightly::NightlyOptions),
     /// Simulate clusters of whole nodes with random faults
     #[command(after_help = "[--seeds N] [--first S] | --seed S [--trace]\n\
-        [--duel|--files|--planned|--answers|--availability|--releases|--remote|--rare]\n\
+        [--duel|--pause|--files|--planned|--answers|--availability|--releases|--remote|--rare]\n\
         | --ring [--nodes N|--explore N|--sizes]")]
     Sim(Forwarded),
     /// Test rings of real processes under faults, in network namespaces (as root)

@@ -274,6 +274,9 @@ impl Cib {
                     self.log_change();
                 }
                 self.status.end_migrations();
+                if self.follow_survivors() && context.quorate {
+                    self.create_version(context);
+                }
                 match (&unmanaged, &news) {
                     (Some(before), ChangeNews::Configured(renames)) => self.follow_command(before, renames),
                     (Some(before), _) => self.follow_command(before, &Renames::new()),

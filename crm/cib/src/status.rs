@@ -490,6 +490,10 @@ pub struct FencingStatus {
     /// Reports that have turned out to be wrong. Their devices are not used for their nodes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub wrong: Vec<OffReport>,
+    /// Nodes that have returned from their fencing without a boot, until they run nothing. Each has the reports of
+    /// watchdogs that a running service would disprove.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub survivors: BTreeMap<NodeId, Vec<OpenReport>>,
     /// Calls that failed to fence a running node, although the checks had passed. Good checks do not replace them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub failed_calls: Vec<DeviceCheck>,

@@ -270,7 +270,9 @@ fn an_open_request_follows_the_cluster_file() {
 
 #[test]
 fn a_fencing_whose_target_was_faster_is_in_the_history() {
-    for (incarnation, how) in [(1, "it had not restarted"), (5, "it had restarted")] {
+    for (incarnation, how) in
+        [(1, "it had not restarted. If its host was paused, raise `token`"), (5, "it had restarted")]
+    {
         let mut cib = cib();
         begin(&mut cib, &[("beta", 2)]);
         cib.apply(&from(1), &request(1), QUORATE);

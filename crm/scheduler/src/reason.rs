@@ -310,7 +310,7 @@ pub const UNARMED_CONSTRAINT: &str = "paceline watchdog";
 /// Name of the location constraint that keeps dependents away from an instance that a roll-out restarts.
 pub const ROLL_OUT_CONSTRAINT: &str = "paceline roll-out";
 
-/// Name of the location constraint that bans resources from a node that was lost repeatedly.
+/// Name of the location constraint that bans resources from a node that was lost repeatedly or cannot be fenced.
 pub const UNSTABLE_CONSTRAINT: &str = "paceline unstable node";
 
 /// Name of the location constraint and of the set of options that keep the resources of a running job on their node.
@@ -329,7 +329,7 @@ pub(crate) fn describe_constraint(what: &str, name: &str) -> String {
         None if name == PREREQUISITE_CONSTRAINT => "the failure of a resource that it needs".to_owned(),
         None if name == JOB_CONSTRAINT => "a running job".to_owned(),
         None if name == ROLL_OUT_CONSTRAINT => "a roll-out".to_owned(),
-        None if name == UNSTABLE_CONSTRAINT => "the repeated loss of the node".to_owned(),
+        None if name == UNSTABLE_CONSTRAINT => "the repeated loss of the node, or a doubt about its fencing".to_owned(),
         None => format!("{what} {name}"),
     }
 }

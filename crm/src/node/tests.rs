@@ -29,6 +29,7 @@ mod network_return;
 mod operators;
 mod overload;
 mod parameters;
+mod pauses;
 mod places;
 mod previews;
 mod private_attributes;

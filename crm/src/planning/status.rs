@@ -9,6 +9,7 @@
 //! | unseen            | no entry: `startup-fencing` decides                            |
 //! | remote            | like a member; in maintenance mode while it does not run orders |
 
+use super::survivors::is_replaced;
 use super::{Situation, unmanaged_at};
 use cib::{AgentAdvice, Cib, History, NodeState, NodeStatus, OperationKey, OperationRecord, PendingOrder, ResourceMap};
 use config::{AgentRef, NodeId, OperationName, ResourceId};
@@ -115,7 +116,9 @@ fn node_status(
                 Some(Some(known)) => Arc::clone(known),
                 _ => resource_history(situation, name, id, history),
             };
-            node.resources = status.resources.iter().enumerate().map(convert).collect();
+            let shown =
+                status.resources.iter().enumerate().filter(|(_, it)| member || !is_replaced(situation.cib, name, *it));
+            node.resources = shown.map(convert).collect();
             Some(node)
         }
     }
@@ -140,7 +143,9 @@ fn transient_attributes(situation: &Situation<'_>, name: &NodeId, status: &NodeS
     if refused || situation.cib.fencing().is_unfenced(name) {
         values.push(attribute_value("#node-unfenced", "1"));
     }
-    if refused || situation.cib.durable.reboots.empties(name) || situation.cib.cluster().is_stopping_guest(name) {
+    let must_empty =
+        situation.cib.durable.reboots.empties(name) || situation.cib.status.fencing.survivors.contains_key(name);
+    if refused || must_empty || situation.cib.cluster().is_stopping_guest(name) {
         values.push(attribute_value("standby", "true"));
     }
     let names = &situation.cib.durable.service_names;

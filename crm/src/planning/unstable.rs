@@ -1,5 +1,6 @@
-//! A node that was lost repeatedly is the last choice for services and promotions. A score cannot express this, because
-//! a negative one forbids the node. So the node gets bans, and those that would cost an instance are dropped.
+//! A node that was lost repeatedly, or whose fence devices were wrong, is the last choice for services and promotions.
+//! A score cannot express this, because a negative one forbids the node. So the node gets bans, and those that would
+//! cost an instance are dropped.
 
 use super::dependency::{dependencies, reachable};
 use cib::Cib;
@@ -16,8 +17,8 @@ type Place = (ResourceIx, Option<Role>);
 
 /// Bans resources and promoted roles from the unstable nodes that do not have them, as far as other nodes can.
 pub(super) fn avoid_unstable_nodes(input: &mut Situation, cib: &Cib) {
-    let unstable = cib.fencing().unstable_nodes().map(|(node, ..)| node);
-    let unstable = Vec::from_iter(unstable.filter(|node| cib.online_incarnation(node).is_some()));
+    let unstable = cib.fencing().unstable_nodes().map(|(node, ..)| node).chain(cib.fencing().distrusted_nodes());
+    let unstable = BTreeSet::from_iter(unstable.filter(|node| cib.online_incarnation(node).is_some()));
     if unstable.is_empty() {
         return;
     }

@@ -315,7 +315,7 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         let (devices, node) = (report.device_names(), &report.target);
         let text = format!(
             "{}. {node} is not fenced with {devices} until you correct the device, or this test succeeds",
-            report.describe_error()
+            report.describe_error(&cib.config)
         );
         risks.push(
             Risk::new(RiskKind::Fencing, format!("{devices} for {node}"), text)

@@ -219,9 +219,33 @@ impl Drop for Cable {
     }
 }
 
-fn ip(arguments: &str) {
+/// A third host on a [`Cable`], which has an address of this one.
+struct Successor(String);
+
+impl Successor {
+    const MAC: &str = "02:00:00:00:00:51";
+
+    fn new(Cable { peer, .. }: &Cable, address: &str) -> Successor {
+        let host = format!("{peer}s");
+        ip(&format!("netns add {host}"));
+        ip(&format!("-n {peer} link add link eth0 name third address {} netns {host} type macvlan", Successor::MAC));
+        ip(&format!("-n {host} link set third up"));
+        ip(&format!("-n {host} addr add {address}/{} dev third nodad", if address.contains(':') { 64 } else { 24 }));
+        Successor(host)
+    }
+}
+
+impl Drop for Successor {
+    fn drop(&mut self) {
+        ip(&format!("-n {} link delete third", self.0));
+        ip(&format!("netns delete {}", self.0));
+    }
+}
+
+fn ip(arguments: &str) -> String {
     let output = Command::new("ip").args(arguments.split_whitespace()).output().unwrap();
     assert!(output.status.success(), "ip {arguments}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
 #[tokio::test]
@@ -267,6 +291,18 @@ async fn an_address_is_reached_at_once_and_gone_after_a_stop() {
         assert_eq!(node.ask(&service, ServiceAction::Start).await.0, Outcome::Ok);
         assert_eq!(node.ask(&service, ServiceAction::Stop).await, (Outcome::Ok, String::new()));
         assert!(!cable.reaches(own), "{own} is gone");
+
+        // Another host has taken over the address while this one was paused.
+        assert_eq!(node.ask(&service, ServiceAction::Start).await.0, Outcome::Ok);
+        assert!(cable.reaches(own), "the neighbour learns this host");
+        let successor = Successor::new(&cable, own);
+        assert_eq!(node.ask(&service, ServiceAction::Stop).await.0, Outcome::Ok);
+        let deadline = Instant::now() + Duration::from_secs(3);
+        while !ip(&format!("-n {} neigh show {own}", cable.peer)).contains(Successor::MAC) {
+            assert!(Instant::now() < deadline, "the neighbour does not learn the successor of {own}");
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+        drop(successor);
     }
 
     // A typing mistake: these addresses connect the host.

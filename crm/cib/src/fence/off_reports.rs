@@ -3,12 +3,12 @@
 //! Only the node can prove this: that the cluster has not lost it yet shows nothing, because it may have lost its power
 //! a moment ago. Wrong reports are stored, so that they also count at a cold start.
 
-use crate::{Activity, ChangeNews, Cib, Cluster, Fencing, FencingMut, FencingStatus, NodeStatus, ViewContext};
-use config::{Device, DeviceId, NodeId};
+use crate::{ChangeNews, Cib, Cluster, Fencing, FencingMut, FencingStatus, NodeStatus, ViewContext};
+use config::{DeviceId, NodeId, ResourceId};
 use fencing::{FencingAttempt, FencingPurpose, FencingRequest, OffReport, ReportSource};
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of wrong reports whose wiring is no longer in the cluster file. A roll-back can bring it back.
 const MAX_UNUSED_REPORTS: usize = 32;
@@ -22,6 +22,9 @@ pub struct OpenReport {
     /// `true` while the host may still be losing its power. A reply would prove nothing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_recent: bool,
+    /// Services of a remote node at that time. Unlike a member, it does not bring its own status when it returns.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    services: BTreeSet<ResourceId>,
 }
 
 impl OpenReport {
@@ -73,6 +76,14 @@ impl<'c> Fencing<'c> {
         fencing::barred_because(self.cluster.config, &self.status.wrong, target, device)
     }
 
+    /// Returns the nodes that have a device which was wrong about them, and no level without a barred device.
+    pub fn distrusted_nodes(self) -> impl Iterator<Item = &'c NodeId> {
+        self.wrong_reports().map(|report| &report.target).filter(move |node| {
+            let mut levels = self.cluster.config.levels.get(*node).into_iter().flatten();
+            levels.all(|level| level.devices.iter().any(|device| self.barred_because(node, device).is_some()))
+        })
+    }
+
     /// Returns the first level with a device that was wrong, if a fencing for this purpose would call it.
     pub(crate) fn level_to_retest(self, target: &NodeId, purpose: FencingPurpose) -> Option<usize> {
         self.cluster.nodes.online_incarnation(target).filter(|_| purpose == FencingPurpose::Test)?;
@@ -121,7 +132,9 @@ impl FencingMut<'_> {
             return;
         }
         let boot = self.cluster.nodes[target].boot.clone();
-        let open = OpenReport { report: report.clone(), boot, is_recent: report.is_confirmation() };
+        let mut services = self.cluster.possibly_running(target);
+        services.retain(|_| self.cluster.config.is_remote(target));
+        let open = OpenReport { report: report.clone(), boot, is_recent: report.is_confirmation(), services };
         let fencing = &mut *self.status;
         fencing.off_reports.insert(fencing.next, open);
         fencing.next += 1;
@@ -139,12 +152,10 @@ impl FencingMut<'_> {
     /// Decides the reports on a node that joins. A member proves by its hello that it runs. A remote node must reply,
     /// because a member may report a connection that has ended since.
     pub(crate) fn decide_reports(&mut self, node: &NodeId, incarnation: Incarnation, boot: &str) {
-        let has_services = self.cluster.nodes[node].resources.values().any(|it| it.activity() == Activity::Active);
+        let is_empty = !self.cluster.nodes[node].has_active_service();
         // A watchdog spares a host that has stopped its services in time.
-        let spares = |name: &DeviceId| {
-            !has_services && self.cluster.config.devices.get(name).is_some_and(Device::needs_watchdog)
-        };
-        let is_wrong = |it: &OpenReport| it.is_disproved_by(incarnation, boot) && !it.report.devices.keys().any(spares);
+        let is_spared = |it: &OpenReport| is_empty && it.report.has_watchdog(self.cluster.config);
+        let is_wrong = |it: &OpenReport| it.is_disproved_by(incarnation, boot) && !is_spared(it);
         let reports = &mut self.status.off_reports;
         reports.retain(|_, open| open.report.target != *node || is_wrong(open));
         if self.cluster.config.is_remote(node) {
@@ -208,6 +219,37 @@ impl FencingMut<'_> {
 }
 
 impl Cib {
+    /// Records a fenced node as a survivor if it returns without a boot, or `has_services` by its own status.
+    pub(crate) fn record_survivor(&mut self, name: &NodeId, incarnation: Incarnation, has_services: bool) {
+        let (fencing, Some(node)) = (&mut self.status.fencing, self.status.nodes.get_mut(name)) else { return };
+        let own = fencing.off_reports.values().filter(|it| it.report.target == *name && it.report.is_confirmation());
+        let mut reports = Vec::from_iter(own.filter(|it| it.is_disproved_by(incarnation, &node.boot)).cloned());
+        let services = reports.iter().flat_map(|it| &it.services);
+        services.filter(|id| self.config.resources.contains_key(id.base_name())).for_each(|id| node.require_probe(id));
+        if has_services || !reports.is_empty() {
+            reports.retain(|it| it.report.has_watchdog(&self.config));
+            fencing.survivors.insert(name.clone(), reports);
+        }
+    }
+
+    /// Distrusts the watchdogs of survivors that run services, and drops the survivors that run nothing. Returns `true`
+    /// if a watchdog was wrong.
+    pub(crate) fn follow_survivors(&mut self) -> bool {
+        let mut was_wrong = false;
+        for (name, mut reports) in std::mem::take(&mut self.status.fencing.survivors) {
+            let Some(incarnation) = self.status.nodes.last_incarnation(&name) else { continue };
+            reports.retain(|open| open.is_disproved_by(incarnation, &self.status.nodes[&name].boot));
+            if self.status.nodes[&name].has_active_service() {
+                was_wrong |= !reports.is_empty();
+                reports.drain(..).for_each(|open| self.fencing_mut().distrust(open.report));
+            }
+            if !self.cluster().runs_nothing(&name) {
+                self.status.fencing.survivors.insert(name, reports);
+            }
+        }
+        was_wrong
+    }
+
     /// Records the reply of a node to a report.
     pub(crate) fn disprove_report(&mut self, node: &NodeId, number: u64, context: ViewContext) -> Option<ChangeNews> {
         self.status.fencing.off_reports.get(&number).filter(|open| open.report.target == *node)?;

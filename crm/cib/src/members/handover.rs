@@ -22,8 +22,9 @@ pub enum MemberChange {
     Away(NodeId),
     /// The resource that runs a guest has stopped.
     Ended(NodeId),
-    /// The node returned before it was fenced; the request is closed.
-    NoLongerFenced(NodeId),
+    /// The node returned before it was fenced; the request is closed. The number is the wall clock of the request, if
+    /// the daemon has not restarted.
+    NoLongerFenced(NodeId, Option<u64>),
     /// Quorum was forced without the node, and it is no longer known to be off.
     Doubted(NodeId),
 }
@@ -156,6 +157,7 @@ impl Cib {
         self.status.calls = self.status.calls.max(last.unwrap_or(0));
         self.probe_maintenance_nodes(None);
         self.advance_last_probes();
+        self.follow_survivors();
         turns
     }
 
@@ -172,6 +174,8 @@ impl Cib {
         let now = NodeState::Online { incarnation };
         let stayed = node.state == now;
         let same_incarnation = stayed || node.state == NodeState::Lost { incarnation };
+        let (was_fenced, has_services) =
+            (node.state == NodeState::Offline && node.was_fenced, own.has_active_service());
         if node.state == NodeState::Offline {
             own.drop_last_known();
         }
@@ -193,6 +197,9 @@ impl Cib {
         }
         turns.push(MemberChange::Joined(name.clone()));
         self.status.joining.insert(name.clone());
+        if was_fenced {
+            self.record_survivor(name, incarnation, has_services);
+        }
         self.fencing_mut().decide_reports(name, incarnation, &own.boot);
         let open = self.status.fencing.open.values().find(|request| request.target == *name);
         // A device may have fenced the node while it was lost, even if only partly. Then it must be unfenced again.
@@ -215,8 +222,8 @@ impl Cib {
                 .filter(|it| self.fencing().barred_because(name, it).is_none());
             request.then_on.extend(called.cloned());
             self.fencing_mut().begin_power_on(&request, 0);
+            turns.push(MemberChange::NoLongerFenced(name.clone(), same_incarnation.then_some(request.wall_ms)));
             self.status.fencing.add_fencing(returned_entry(request, incarnation));
-            turns.push(MemberChange::NoLongerFenced(name.clone()));
         }
         self.fencing_mut().drop_needless_power_on(name);
     }
@@ -282,7 +289,7 @@ pub(crate) fn mark_emptied(cib: &mut Cib) {
 /// Builds the history entry for a node that returned before its fencing was confirmed.
 fn returned_entry(request: FencingRequest, incarnation: Incarnation) -> HistoryEntry {
     let how = match request.incarnation {
-        Some(before) if before == incarnation => "it had not restarted",
+        Some(before) if before == incarnation => "it had not restarted. If its host was paused, raise `token`",
         Some(_) | None => "it had restarted",
     };
     let FencingRequest { id, target, action, reason, wall_ms, user, .. } = request;
@@ -302,6 +309,11 @@ fn returned_entry(request: FencingRequest, incarnation: Incarnation) -> HistoryE
 }
 
 impl NodeStatus {
+    /// Returns `true` if the last result of a resource shows that it runs.
+    pub(crate) fn has_active_service(&self) -> bool {
+        self.resources.values().any(|history| history.activity() == Activity::Active)
+    }
+
     /// Returns `true` if no resource runs on this node, and no operation is pending.
     pub fn is_idle(&self) -> bool {
         self.resources.values().all(|history| history.activity() == Activity::Inactive && history.pending.is_empty())

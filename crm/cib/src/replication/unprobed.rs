@@ -63,7 +63,7 @@ impl Nodes {
 
 impl NodeStatus {
     /// Requires a probe of a resource, whatever the constraints say, unless its state is known.
-    fn require_probe(&mut self, resource: &ResourceId) {
+    pub(crate) fn require_probe(&mut self, resource: &ResourceId) {
         let history = self.resources.get_or_default(resource);
         if history.activity() == Activity::Unknown {
             history.runs_since = history.runs_since.max(1);

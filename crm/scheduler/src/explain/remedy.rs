@@ -110,7 +110,7 @@ impl Explainer<'_, '_> {
                 Some(Remedy::new("paceline resource rebalance --cancel".to_owned(), "ends the rebalance"))
             }
             ScoreCause::Location(at) if self.constraints.locations[*at].id == UNSTABLE_CONSTRAINT => {
-                Some(Remedy::new("paceline status".to_owned(), "shows the wait of that node, and how to end it"))
+                Some(Remedy::new("paceline status".to_owned(), "shows the problem of that node, and how to end it"))
             }
             ScoreCause::Location(at) if self.constraints.locations[*at].id == JOB_CONSTRAINT => None,
             ScoreCause::Location(at) => {

@@ -3,8 +3,8 @@
 //! then finds its services as it left them.
 //!
 //! A host that loses power is silent for a token timeout before it is declared lost. If a member was heard until now
-//! and is missing nevertheless, its daemon has ended, or a link of another member has failed. This node cannot tell
-//! which.
+//! and is missing nevertheless, its daemon has ended, a link of another member has failed, or this node was paused.
+//! This node cannot tell which.
 //!
 //! The same applies to a network that returns after a failure isolated all nodes, for example when a switch restarts.
 //! The first nodes that reach each other have quorum, and the others return a moment later.
@@ -97,8 +97,7 @@ impl ExpectedReturns {
         let gone: Vec<NodeId> = gone.filter(|node| !is_leaving(node) && !is_announced(node)).cloned().collect();
         let token = member.cib().config.cluster.token;
         for node in gone {
-            let text =
-                format!("the daemon of {node} ended while its host was alive: waiting {token:?} for it to return");
+            let text = format!("{node} is missing, but was not silent: waiting {token:?} for it to return");
             member.record_event(now, EventKind::View, Some(node.to_string()), text);
             self.returning.insert(node, ExpectedReturn { until: now.at + token, is_announced: false });
         }

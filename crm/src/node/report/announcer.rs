@@ -14,6 +14,9 @@ use fencing::{FencingRequest, HistoryEntry};
 use membership::View;
 use std::collections::BTreeSet;
 
+/// Maximum token timeout that is suggested, in seconds. A longer absence is an outage, not a pause.
+const MAX_ADVISED_TOKEN_S: u128 = 60;
+
 /// State last announced in events.
 #[derive(Debug, Default)]
 pub(crate) struct Announcer {
@@ -182,6 +185,17 @@ pub(crate) fn announce_view(member: &mut Member, now: Moment, view: &View) {
     member.record_event(now, EventKind::View, None, text);
 }
 
+/// Suggests a token timeout for a node that has returned this long after the request to fence it. The value is twice
+/// its absence, which began a token timeout before the request.
+fn advise_token(member: &Member, late_ms: u64) -> Option<String> {
+    let seconds = (2 * (member.cib().config.cluster.token.as_millis() + u128::from(late_ms))).div_ceil(1000);
+    (seconds <= MAX_ADVISED_TOKEN_S).then(|| {
+        format!(
+            ". It had not restarted. If its host or network pauses like this, set `token = \"{seconds}s\"` in [cluster]"
+        )
+    })
+}
+
 /// Reports nodes that joined, left or were lost. With `serving`, the events have the services of lost nodes.
 fn announce_member_changes(
     member: &mut Member,
@@ -217,8 +231,10 @@ fn announce_member_changes(
             MemberChange::Ended(node) => {
                 (EventKind::View, node, format!("{node} is offline: its resource was stopped"))
             }
-            MemberChange::NoLongerFenced(node) => {
-                (EventKind::Fenced, node, format!("{node} is online again; its fencing request was closed"))
+            MemberChange::NoLongerFenced(node, since_ms) => {
+                let advice = since_ms.and_then(|since| advise_token(member, now.wall_ms.saturating_sub(since)));
+                let advice = advice.unwrap_or_default();
+                (EventKind::Fenced, node, format!("{node} is online again; its fencing request was closed{advice}"))
             }
             MemberChange::Doubted(node) => {
                 let text = format!(

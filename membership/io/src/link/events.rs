@@ -383,7 +383,7 @@ fn describe_close(reason: &ConnectionError) -> String {
         ConnectionError::ConnectionClosed(close) if !close.reason.is_empty() => sanitize_text(&close.reason),
         ConnectionError::ApplicationClosed(close) if !close.reason.is_empty() => sanitize_text(&close.reason),
         ConnectionError::TimedOut => "nothing was received in time".to_owned(),
-        ConnectionError::Reset => "its daemon was restarted".to_owned(),
+        ConnectionError::Reset => "it no longer knows the connection".to_owned(),
         other => other.to_string(),
     }
 }

@@ -309,7 +309,10 @@ impl Addresses {
 
     async fn stop(&self, link: &Handle, ip: IpAddr) -> Result<Verdict, rtnetlink::Error> {
         lock(&self.watched).remove(&ip);
+        let used = find_interface(&pnet_datalink::interfaces(), ip).cloned();
         remove_address(link, ip).await?;
+        // If another host has the address too, as after a pause of this one, neighbours may have learnt the wrong one.
+        tokio::spawn(SharedState::run_blocking(move || Neighbours::open(&used?).ok()??.refer_to_holder(ip).ok()));
         Ok(match find_interface(&pnet_datalink::interfaces(), ip) {
             None => {
                 self.added.remove(ip);

@@ -49,7 +49,7 @@ impl Neighbours {
     /// # Errors
     /// Fails if the network cannot be used.
     pub(super) fn find_holder(&mut self, ip: IpAddr) -> io::Result<Option<MacAddr>> {
-        self.send(&match ip {
+        self.send(match ip {
             // Without a sender address, the request does not change the ARP tables of other hosts.
             IpAddr::V4(ip) => arp_frame(self.mac, ArpOperations::Request, Ipv4Addr::UNSPECIFIED, ip),
             IpAddr::V6(ip) => solicitation_frame(self.mac, ip),
@@ -74,18 +74,32 @@ impl Neighbours {
     /// # Errors
     /// Fails if the network cannot be used.
     pub(super) fn announce(&mut self, ip: IpAddr) -> io::Result<()> {
+        self.announce_holder(self.mac, ip)
+    }
+
+    /// Announces the other host that uses an address, if there is one.
+    ///
+    /// # Errors
+    /// Fails if the network cannot be used.
+    pub(super) fn refer_to_holder(&mut self, ip: IpAddr) -> io::Result<()> {
+        self.find_holder(ip)?.map_or(Ok(()), |holder| self.announce_holder(holder, ip))
+    }
+
+    fn announce_holder(&mut self, holder: MacAddr, ip: IpAddr) -> io::Result<()> {
         match ip {
             IpAddr::V4(ip) => {
                 // Some hosts accept only requests, others only replies.
-                self.send(&arp_frame(self.mac, ArpOperations::Request, ip, ip))?;
-                self.send(&arp_frame(self.mac, ArpOperations::Reply, ip, ip))
+                self.send(arp_frame(holder, ArpOperations::Request, ip, ip))?;
+                self.send(arp_frame(holder, ArpOperations::Reply, ip, ip))
             }
-            IpAddr::V6(ip) => self.send(&advertisement_frame(self.mac, ip)),
+            IpAddr::V6(ip) => self.send(advertisement_frame(holder, ip)),
         }
     }
 
-    fn send(&mut self, frame: &[u8]) -> io::Result<()> {
-        self.sender.send_to(frame, None).unwrap_or_else(|| Err(io::ErrorKind::WriteZero.into()))
+    fn send(&mut self, mut frame: Vec<u8>) -> io::Result<()> {
+        // With the source address of another host, switches would send its frames to this port.
+        MutableEthernetPacket::new(&mut frame).expect(BUFFER_FITS).set_source(self.mac);
+        self.sender.send_to(&frame, None).unwrap_or_else(|| Err(io::ErrorKind::WriteZero.into()))
     }
 }
 

@@ -152,7 +152,7 @@ impl World {
     pub(crate) fn send_heartbeat(&mut self, at: usize, run_id: u64, ring: Option<&RingId>) {
         let Some(daemon) = self.machines[at].daemon.as_ref().filter(|daemon| daemon.run_id == run_id) else { return };
         if let Some(timeout) =
-            daemon.watchdog.armed_timeout().filter(|_| daemon.node.may_keep_running(self.clock.instant(), ring))
+            daemon.watchdog.armed_timeout().filter(|_| daemon.node.may_keep_running(self.host_instant(at), ring))
         {
             self.restart_watchdog(at, timeout);
         }

@@ -165,6 +165,9 @@ pub(crate) struct Hello {
     pub(crate) lineage: Lineage,
     /// `true` if the sender is the only voter in its version.
     pub(crate) is_alone: bool,
+    /// `true` if the disk of the sender has failed to reserve the ring number.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_unreserved: bool,
     /// Wall clock of the sender if it was set up for a new cluster, milliseconds since 1970.
     pub(crate) founding_ms: Option<u64>,
     /// `true` if the sender has the secrets of a backup, and its cluster has not started yet.

@@ -6,11 +6,10 @@ use api::control::{ControlResponse, Refusal, VersionReport};
 use api::{Author, Revision};
 use cib::{Durable, Generation};
 use config::NodeId;
+use membership_io::durable;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 /// Name of the directory within the state directory.
@@ -49,7 +48,7 @@ impl ConfigHistory {
     /// # Errors
     /// Fails if a file cannot be written or deleted.
     pub fn add_version(&self, durable: &Durable) -> Result<()> {
-        fs::create_dir_all(&self.0).with_context(|| format!("cannot create {}", self.0.display()))?;
+        durable::create_directory(&self.0, 0o700).with_context(|| format!("cannot create {}", self.0.display()))?;
         let Durable { revision, author, text, .. } = durable;
         let version = Version {
             revision: *revision,
@@ -57,19 +56,25 @@ impl ConfigHistory {
             text: text.clone(),
             removals: durable.removals.clone(),
         };
-        // File names sort from oldest to newest.
-        let path = self.0.join(format!("{:020}.json", revision.0));
+        let path = self.path(*revision);
         for replaced in self.files().into_iter().filter(|file| *file > path) {
             fs::remove_file(&replaced).with_context(|| format!("cannot delete {}", replaced.display()))?;
         }
-        let write = || -> std::io::Result<()> {
-            // The file contains passwords of fence devices.
-            let mut file = fs::OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&path)?;
-            file.write_all(&serde_json::to_vec(&version)?)
-        };
-        write().with_context(|| format!("cannot write {}", path.display()))?;
+        // The file contains passwords of fence devices.
+        let written = durable::write(&path, 0o600, serde_json::to_vec(&version)?);
+        written.with_context(|| format!("cannot write {}", path.display()))?;
         self.delete_oldest();
         Ok(())
+    }
+
+    /// Returns `true` if the file of this revision can be read.
+    pub fn has_version(&self, revision: Revision) -> bool {
+        read_version(&self.path(revision)).is_ok()
+    }
+
+    /// Returns the path of a revision. File names sort from oldest to newest.
+    fn path(&self, revision: Revision) -> PathBuf {
+        self.0.join(format!("{:020}.json", revision.0))
     }
 
     fn delete_oldest(&self) {

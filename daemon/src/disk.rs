@@ -1,34 +1,44 @@
 //! Storage of the CIB's durable part on this node's disk.
 //!
-//! `cib.json` is replaced as a whole: write a temporary file, fsync, rename, fsync the directory. After a power failure
-//! it has either the old or the new content.
+//! A new version overwrites `cib.json.new`, and then the two files exchange their names. After a power failure,
+//! `cib.json` has either the old or the new content. Both files are padded and keep their blocks, so a full disk takes
+//! a new version, too.
 
 use crate::Misconfigured;
 use crate::config_history::ConfigHistory;
 use crate::dropped::DroppedChanges;
 use crate::secrets::HostKey;
 use anyhow::{Context, Result, bail};
+use api::risk::{Risk, RiskKind};
 use cib::{Durable, Generation};
+use config::NodeId;
 use crm::node::Input;
 use membership::VERSIONS;
+use nix::fcntl::{AT_FDCWD, RenameFlags, renameat2};
+use nix::sys::statvfs::statvfs;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::fmt;
-use std::fs::{self, File, OpenOptions};
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs::{self, File};
+use std::io;
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::{Duration, Instant};
 
 const FILE: &str = "cib.json";
+const SPARE: &str = "cib.json.new";
+const LOCK: &str = "lock";
 const DAMAGED: &str = "cib.damaged.json";
 
 /// Field of a [`Durable`] that the file has in encrypted form.
 const SECRETS: &str = "secrets";
 
-/// Room for other files than the CIB, such as the ring number, in bytes.
-const MIN_ROOM: u64 = 4096;
+/// Minimum room for the growth of the state, in bytes.
+const MIN_ROOM: usize = 32 << 10;
+
+/// Free bytes and inodes that are always enough. A small file system needs a twentieth of its size.
+const ENOUGH_FREE: (u64, u64) = (256 << 20, 1000);
 
 /// Interval between attempts to write the file after a failure.
 const RETRY: Duration = Duration::from_secs(1);
@@ -65,7 +75,7 @@ pub fn read_state(directory: &Path, key: &HostKey) -> Result<Option<Durable>> {
     let path = directory.join(FILE);
     let bytes = match fs::read(&path) {
         Ok(bytes) => bytes,
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
         Err(error) => return Err(error).with_context(|| format!("cannot read {}", path.display())),
     };
     let damaged = |cause: &dyn fmt::Display| Damaged(format!("{} is damaged: {cause}", path.display()));
@@ -91,21 +101,44 @@ pub fn read_state(directory: &Path, key: &HostKey) -> Result<Option<Durable>> {
     serde_json::from_value(stored.durable).map(Some).with_context(unreadable)
 }
 
-/// Checks that a daemon could write its state. Without room for a new ring number, it could not join the cluster.
+/// Checks that a daemon could overwrite its files. Without a new ring number, it could not join the cluster.
 ///
 /// # Errors
 /// Fails with the cause.
-pub fn check_room(directory: &Path) -> Result<()> {
-    let file = directory.join("check.new");
-    let needed = fs::metadata(directory.join(FILE)).map_or(0, |state| state.len()) + MIN_ROOM;
-    let needed = usize::try_from(needed).unwrap_or(usize::MAX);
-    let written = File::create(&file).and_then(|mut file| {
-        file.write_all(&vec![0; needed])?;
-        file.sync_all()
-    });
-    // If the file was not created, there is nothing to remove.
-    let _ = fs::remove_file(&file);
-    written.with_context(|| format!("cannot write to {}", directory.display()))
+pub fn check_writable(directory: &Path) -> Result<()> {
+    let opened = open_in_place(&directory.join(LOCK));
+    opened.map(drop).with_context(|| format!("cannot write to {}", directory.display()))
+}
+
+/// Returns the risk of a state directory that is read-only or almost full. Writes nothing, so a frozen file system does
+/// not block it.
+pub fn find_risk(directory: &Path, me: &NodeId) -> Option<Risk> {
+    let path = directory.display();
+    if let Err(error) = File::options().write(true).open(directory.join(LOCK)) {
+        return Some(Risk::new(RiskKind::Disk, me, format!("{me} cannot write its state to {path}: {error}")));
+    }
+    let disk = statvfs(directory).ok()?;
+    let (bytes, inodes) = ENOUGH_FREE;
+    let lacks_space = disk.blocks_available() < (disk.blocks() / 20).min(bytes / disk.fragment_size().max(1));
+    let lacks_inodes = disk.files_available() < (disk.files() / 20).min(inodes);
+    let what = lacks_space.then_some("space").or(lacks_inodes.then_some("inodes"))?;
+    let text = format!("the disk of {path} on {me} is almost full: it is low on free {what}. Delete files there");
+    Some(Risk::new(RiskKind::Disk, format!("{path} on {me}"), text))
+}
+
+/// Opens or creates a file, and keeps its blocks.
+fn open_in_place(path: &Path) -> io::Result<File> {
+    File::options().create(true).truncate(false).write(true).mode(0o600).open(path)
+}
+
+/// Opens a file and enlarges it, as far as the disk allows, for a state of `size` bytes that may grow.
+fn reserve_room(path: &Path, size: usize) -> io::Result<(File, usize)> {
+    let file = open_in_place(path)?;
+    let length = || file.metadata().map(|it| usize::try_from(it.len()).unwrap_or(usize::MAX));
+    let (old, wanted) = (length()?, (size + size / 4 + MIN_ROOM).next_multiple_of(MIN_ROOM));
+    // On a full disk, the present room must be enough.
+    let _ = file.write_all_at(&vec![b' '; wanted.saturating_sub(old)], old as u64);
+    length().map(|length| (file, length))
 }
 
 /// Locked state directory: only one daemon at a time can use it.
@@ -124,14 +157,12 @@ impl StateDirectory {
     /// Fails if the directory cannot be created, or if another daemon uses it.
     pub fn open(path: &Path, keys_directory: &Path) -> Result<StateDirectory> {
         fs::create_dir_all(path).with_context(|| format!("cannot create the state directory {}", path.display()))?;
-        let lock_path = path.join("lock");
-        let lock = OpenOptions::new()
-            .create(true)
-            .truncate(false)
-            .write(true)
-            .mode(0o600)
-            .open(&lock_path)
-            .with_context(|| format!("cannot open {}", lock_path.display()))?;
+        let lock_path = path.join(LOCK);
+        // On a read-only disk, the daemon runs to report the cause.
+        let lock = open_in_place(&lock_path).or_else(|error| File::open(&lock_path).map_err(|_| error));
+        let lock = lock.with_context(|| format!("cannot open {}", lock_path.display()))?;
+        // The last daemon may have ended between an exchange and its sync. An error shows at the next write.
+        let _ = File::open(path).and_then(|it| it.sync_all());
         match lock.try_lock() {
             Ok(()) => Ok(StateDirectory { path: path.to_owned(), key: HostKey::new(keys_directory), _lock: lock }),
             Err(fs::TryLockError::WouldBlock) => {
@@ -171,30 +202,47 @@ impl StateDirectory {
             content[SECRETS] = self.key.seal(&durable.secrets)?.into();
         }
         let stored = Stored { format: durable.protocol, checksum: checksum(&content), durable: content };
-        let path = self.path.join(FILE);
+        let (path, spare) = (self.path.join(FILE), self.path.join(SPARE));
         let last = self.load().ok().flatten();
         let is_other_file =
             last.as_ref().is_none_or(|last| last.text != durable.text || last.revision != durable.revision);
         // The history can still have what a damaged file had.
         let last = last.or_else(|| ConfigHistory::new(&self.path).newest());
-        let temporary = self.path.join("cib.json.new");
-        let attempt = || -> std::io::Result<()> {
-            let mut file = OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&temporary)?;
-            file.write_all(&serde_json::to_vec_pretty(&stored).map_err(std::io::Error::other)?)?;
+        let attempt = || -> io::Result<()> {
+            let mut bytes = serde_json::to_vec_pretty(&stored)?;
+            let size = bytes.len();
+            let (file, room) = reserve_room(&spare, size)?;
+            // The padding is before the last brace, so that a truncated file is invalid.
+            bytes.truncate(size - 1);
+            bytes.resize(room.max(size) - 1, b' ');
+            bytes.push(b'}');
+            file.write_all_at(&bytes, 0)?;
             file.sync_all()?;
             if let Some(last) = &last {
-                let explain = |error| std::io::Error::other(format!("cannot keep its changes in `dropped`: {error}"));
+                let explain = |error| io::Error::other(format!("cannot keep its changes in `dropped`: {error}"));
                 DroppedChanges::new(&self.path).archive(last, durable).map_err(explain)?;
             }
-            fs::rename(&temporary, &path)?;
-            File::open(&self.path)?.sync_all()
+            // The first version has no file to exchange with, and some file systems support no exchange.
+            renameat2(AT_FDCWD, &spare, AT_FDCWD, &path, RenameFlags::RENAME_EXCHANGE)
+                .or_else(|_| fs::rename(&spare, &path))?;
+            File::open(&self.path)?.sync_all()?;
+            // This version is stored, even if there is no room for the next one.
+            let _ = reserve_room(&spare, size);
+            Ok(())
         };
         attempt().with_context(|| format!("cannot write {}", path.display()))?;
-        // Only if the cluster file changed, to save time: the other members wait until this version is stored.
-        if is_other_file && let Err(error) = ConfigHistory::new(&self.path).add_version(durable) {
+        self.update_history(durable, is_other_file);
+        Ok(())
+    }
+
+    /// Adds the stored cluster file to the history if it is new or missing there. Members wait for this write.
+    fn update_history(&self, durable: &Durable, is_new: bool) {
+        let history = ConfigHistory::new(&self.path);
+        if (is_new || !history.has_version(durable.revision))
+            && let Err(error) = history.add_version(durable)
+        {
             tracing::warn!("cannot add the cluster file {} to `paceline config log`: {error:#}", durable.revision);
         }
-        Ok(())
     }
 
     /// Starts the thread that writes the versions sent to it. `answer` is called for each stored version and for each
@@ -209,6 +257,7 @@ impl StateDirectory {
     }
 
     fn write_loop(&self, receiver: &Receiver<Durable>, answer: &dyn Fn(StoreResult)) {
+        self.load().ok().flatten().inspect(|stored| self.update_history(stored, false));
         let mut waiting: Option<Durable> = None;
         let mut last_reason = String::new();
         loop {
@@ -383,6 +432,37 @@ mod tests {
     }
 
     #[test]
+    fn later_versions_need_no_new_blocks_or_inodes() {
+        let dir = scratch("in-place");
+        let state = StateDirectory::open(&dir, &dir).unwrap();
+        let store = |durable: Durable| {
+            state.store(&durable).unwrap();
+            assert_eq!(state.load().unwrap(), Some(durable));
+            let files = [super::FILE, super::SPARE].map(|name| std::fs::metadata(dir.join(name)).unwrap());
+            files.map(|it| (std::os::unix::fs::MetadataExt::ino(&it), it.len()))
+        };
+        let [one, other] = store(durable(1));
+        assert_eq!(store(Durable { text: "#".repeat(9000), ..durable(2) }), [other, one]);
+        assert_eq!(store(durable(3)), [one, other]);
+        std::fs::remove_dir_all(&dir).unwrap();
+    }
+
+    #[test]
+    fn a_missing_or_empty_version_is_written_again_at_the_start() {
+        let dir = scratch("repair");
+        let (history, file) = (super::ConfigHistory::new(&dir), dir.join(format!("versions/{:020}.json", 4)));
+        let open = || StateDirectory::open(&dir, &dir).unwrap();
+        open().store(&Durable { revision: api::Revision(4), ..durable(1) }).unwrap();
+        for damage in [|file| std::fs::write(file, ""), std::fs::remove_file] {
+            damage(&file).unwrap();
+            let closed = channel().1;
+            open().write_loop(&closed, &|_| ());
+            assert_eq!(history.newest().unwrap().text, durable(1).text);
+        }
+        std::fs::remove_dir_all(&dir).unwrap();
+    }
+
+    #[test]
     fn a_second_daemon_is_refused() {
         let dir = scratch("lock");
         let _first = StateDirectory::open(&dir, &dir).unwrap();
@@ -416,7 +496,8 @@ mod tests {
         let durable = state.load().unwrap().unwrap();
         assert!(durable.fencings.iter().next().is_some() && durable.author.is_some());
         state.store(&durable).unwrap();
-        assert_eq!(std::fs::read_to_string(dir.join("cib.json")).unwrap(), first);
+        let written = std::fs::read_to_string(dir.join("cib.json")).unwrap();
+        assert_eq!(format!("{}}}", written.strip_suffix('}').unwrap().trim_end_matches(' ')), first);
         std::fs::remove_dir_all(&dir).unwrap();
     }
 

@@ -42,6 +42,7 @@ use fencing::sbd::MessageType;
 use membership::{Incarnation, RingId};
 use membership_io::{RingEvent, RingThreadStatus};
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Once;
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
@@ -188,7 +189,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         host,
     };
     daemon.host.manager.report_ready();
-    let ended = daemon.run_loop(&mut inbox).await;
+    let ended = daemon.run_loop(&mut inbox, &local.state_directory).await;
     daemon.end_invocations_and_clients(&mut inbox).await;
     daemon.host.key.check_file(&local.node).inspect(|risk| tracing::error!("{}", risk.text));
     if ended.is_ok() {
@@ -205,7 +206,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
 
 impl EventLoop {
     /// Passes events to the node and runs its actions, until the node stops.
-    async fn run_loop(&mut self, inbox: &mut Inbox) -> Result<RunEnd> {
+    async fn run_loop(&mut self, inbox: &mut Inbox, state_directory: &Path) -> Result<RunEnd> {
         let missing = self.ring.on_address_change(inbox.addresses.last_check());
         let waiting = self.host.clients.iter().map(|(client, its)| (*client, its.user.clone()));
         let waiting = waiting.map(|(client, user)| Input::ClientKnown { client, user });
@@ -259,6 +260,7 @@ impl EventLoop {
                     let mut risks = find_risks(self.node.name(), &status, &mut self.links_before);
                     risks.extend(self.keys.risks(self.node.name(), &self.node.cib().durable));
                     risks.extend(self.host.key.check_file(self.node.name()));
+                    risks.extend(crate::disk::find_risk(state_directory, self.node.name()));
                     risks.extend(self.dropped.0.risks(self.node.name()));
                     risks.extend(self.local.check_ignored_file(&self.node.cib().durable.text));
                     Some(Input::RingRisks(risks))

@@ -177,7 +177,7 @@ fn run(arguments: &Arguments) -> Result<RunEnd> {
 fn check(arguments: &Arguments) -> Result<()> {
     let local = arguments.load_local_file()?;
     let StartState { durable, founding } = StartState::read(&local)?;
-    disk::check_room(&local.state_directory)?;
+    disk::check_writable(&local.state_directory)?;
     keys::load(&local.keys_directory, &local.node, &durable)?;
     if config::parse_stored(&durable.text).config.is_some_and(|config| config.is_remote(&local.node)) {
         return Ok(());

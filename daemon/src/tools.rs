@@ -6,9 +6,10 @@
 //! because there these links would hide what an administrator has installed in `/usr/local`.
 
 use api::control::AGENT_COMMANDS;
+use membership_io::durable;
 use std::collections::BTreeMap;
 use std::io;
-use std::os::unix::fs::{PermissionsExt, symlink};
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
 /// Search path after the directory of links. Agents expect the `sbin` directories.
@@ -24,26 +25,30 @@ const EXTRA_PROGRAMS: [&str; 4] = ["clvmd", "cmirrord", "lvmconf", "sm-notify"];
 /// Creates both directories of links in `state`, and returns the environment variables that agents need to use them.
 ///
 /// # Errors
-/// Fails if `paceline` is neither next to this program nor in [`PATH`], or if the links cannot be created.
+/// Fails if `paceline` is neither next to this program nor in [`PATH`].
 pub(crate) fn create_tools(state: &Path, socket: &Path) -> Result<BTreeMap<String, String>, String> {
     let program = resource_agents_io::find_own_program()
         .ok_or_else(|| format!("the program `paceline` is neither next to this one nor in {PATH}"))?;
+    // On a full disk, agents can still use the files of the last daemon.
     let make = |name: &str, links: BTreeMap<String, PathBuf>| {
         let directory = state.join(name);
-        update_links(&directory, &links).map_err(|error| format!("cannot create {}: {error}", directory.display()))?;
-        Ok::<String, String>(directory.display().to_string())
-    };
-    let commands = make("agent-commands", command_links(&program))?;
-    if let Some(real) = PATH.split(':').map(|directory| Path::new(directory).join("docker")).find(|it| it.is_file()) {
-        let path = Path::new(&commands).join("docker");
-        // Until it is complete, it is not executable, and agents use the real program.
-        let written = std::fs::write(&path, resource_agents_io::docker_wrapper(&real))
-            .and_then(|()| std::fs::set_permissions(&path, PermissionsExt::from_mode(0o755)));
-        if let Err(error) = written {
-            tracing::warn!(%error, "cannot write {}: containers of agents may survive a stop", path.display());
+        if let Err(error) = update_links(&directory, &links) {
+            tracing::warn!(%error, "cannot update {}: agents may miss commands", directory.display());
         }
+        directory.display().to_string()
+    };
+    let commands = make("agent-commands", command_links(&program));
+    let docker = PATH.split(':').map(|directory| Path::new(directory).join("docker")).find(|it| it.is_file());
+    let path = Path::new(&commands).join("docker");
+    let written = match docker.map(|real| resource_agents_io::docker_wrapper(&real)) {
+        Some(text) if std::fs::read_to_string(&path).is_ok_and(|old| old == text) => Ok(()),
+        Some(text) => durable::write(&path, 0o755, text),
+        None => durable::remove(&path),
+    };
+    if let Err(error) = written {
+        tracing::warn!(%error, "cannot write {}: containers of agents may survive a stop", path.display());
     }
-    let sbin = make("agent-sbin", sbin_links(Path::new(SBIN), &program))?;
+    let sbin = make("agent-sbin", sbin_links(Path::new(SBIN), &program));
     Ok([
         ("PATH".to_owned(), format!("{commands}:{PATH}")),
         ("HA_SBIN_DIR".to_owned(), sbin),
@@ -68,14 +73,14 @@ fn sbin_links(directory: &Path, program: &Path) -> BTreeMap<String, PathBuf> {
     links
 }
 
-/// Makes `directory` contain exactly these links. Since the last start, programs may have been installed, removed or
-/// moved.
+/// Makes `directory` contain exactly these links, next to its other files. Since the last start, programs may have been
+/// installed, removed or moved.
 fn update_links(directory: &Path, links: &BTreeMap<String, PathBuf>) -> io::Result<()> {
     std::fs::create_dir_all(directory)?;
     for entry in std::fs::read_dir(directory)? {
         let entry = entry?;
         let wanted = entry.file_name().to_str().and_then(|name| links.get(name));
-        if wanted.is_none() || std::fs::read_link(entry.path()).ok().as_ref() != wanted {
+        if std::fs::read_link(entry.path()).ok().as_ref() != wanted {
             std::fs::remove_file(entry.path())?;
         }
     }

@@ -16,8 +16,8 @@ pub use quorum::{
     ArbiterReplies, ArbiterVotes, Electorate, PendingVoters, Quorum, QuorumFacts, Tally, VoterRoll, compute_quorum,
 };
 pub use ring::{
-    Configuration, Delivery, DerivedTime, Input, MAX_MESSAGE, Notice, Output, Reconfiguration, Ring, RingOptions,
-    RingStatus,
+    Configuration, Delivery, DerivedTime, Input, MAX_MESSAGE, MERGE_STEP, Notice, Output, Reconfiguration, Ring,
+    RingOptions, RingStatus,
 };
 pub use statistics::{
     PeerStatistics, Percentiles, RingStatistics, StatisticsCollector, ThreadDelays, TokenTime, ViewChange,

@@ -39,4 +39,5 @@ pub use interface::{
     Configuration, Delivery, Input, MAX_MESSAGE, Notice, Output, Reconfiguration, RingOptions, RingStatus,
 };
 pub use machine::Ring;
+pub use numbers::MERGE_STEP;
 pub use timers::DerivedTime;

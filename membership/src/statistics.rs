@@ -319,7 +319,7 @@ mod tests {
     fn view(number: u64, names: &[&str]) -> Output {
         let members = names.iter().map(|name| (node(name), Incarnation(1))).collect();
         let ring = RingId { number, representative: node(names[0]) };
-        Output::View(View { ring, members, came_along: BTreeSet::new() })
+        Output::View(View { ring, members, came_along: BTreeSet::new(), is_reserved: true })
     }
 
     const MS: Duration = Duration::from_millis(1);

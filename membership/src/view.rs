@@ -22,7 +22,8 @@ impl fmt::Debug for Incarnation {
 }
 
 /// Identifier of a view. `number` grows with every view that a node takes part in and is never used again, even after a
-/// restart. The representative distinguishes concurrent views of a partitioned cluster.
+/// restart, if it [is reserved](View::is_reserved). The representative distinguishes concurrent views of a
+/// partitioned cluster.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct RingId {
     /// Ring number, higher than that of all earlier views of its members.
@@ -47,6 +48,9 @@ pub struct View {
     /// Members that came from the same previous view as this node, including itself: the transitional configuration of
     /// extended virtual synchrony. They delivered exactly the same messages in that view.
     pub came_along: BTreeSet<NodeId>,
+    /// `false` if the disk of this node has failed to reserve the ring number, so its next incarnation may use it
+    /// again.
+    pub is_reserved: bool,
 }
 
 impl View {

@@ -120,6 +120,11 @@ impl World {
             (self.done, work.next) = (is_at_rest || is_over, None);
             return;
         };
+        // Next to a broken disk, a cluster survives one fault at a time.
+        let has_broken_disk = self.machines.iter().any(|it| it.disk.read_only);
+        if has_broken_disk && !is_at_rest && !is_over {
+            return;
+        }
         let needs_rest = step.needs_rest(up.len());
         if needs_rest && !is_at_rest && !is_over {
             return;
@@ -183,6 +188,9 @@ impl World {
                 self.machines[at].stays_down = false;
                 self.start_daemon(at, self.machines[at].boots);
                 self.power_on(at, self.machines[at].boots);
+            }
+            Fault::BreakDisk(at, is_broken) => {
+                self.machines[at].disk.read_only = is_broken && self.machines.iter().all(|it| !it.stays_down);
             }
             _ if is_last_of_two => {}
             Fault::Lose(at) => {

@@ -11,8 +11,8 @@ pub(crate) struct Disk {
     pub(crate) ring_number: u64,
     /// `true` if the node was set up to start a new cluster.
     has_founding_mark: bool,
-    /// `true` while every write fails.
-    pub(crate) full: bool,
+    /// `true` while every write fails. On a full disk, that happens only if the state has outgrown its files.
+    pub(crate) read_only: bool,
     /// `true` if the next write of the state fails.
     pub(crate) fails_once: bool,
     /// `true` while writes are slow.
@@ -67,7 +67,7 @@ impl Disk {
     pub(crate) fn finish_write(&mut self, lies: bool) -> WriteResult {
         let Some(durable) = self.writing.take() else { return WriteResult::Nothing };
         let generation = durable.generation;
-        if std::mem::take(&mut self.fails_once) || self.full {
+        if std::mem::take(&mut self.fails_once) || self.read_only {
             // A newer version replaces the failed one.
             self.writing = Some(self.waiting.take().unwrap_or(durable));
             return WriteResult::Failed(generation);
@@ -89,7 +89,7 @@ impl Disk {
         self.waiting = None;
         if let Some(durable) = self.writing.take()
             && reached
-            && !self.full
+            && !self.read_only
         {
             self.durable = Some(durable);
         }
@@ -120,14 +120,14 @@ mod tests {
     }
 
     #[test]
-    fn an_interrupted_write_is_lost_and_a_full_disk_keeps_the_old() {
+    fn an_interrupted_write_is_lost_and_a_read_only_disk_keeps_the_old() {
         let mut disk = Disk::default();
         disk.store(version(1));
         disk.finish_write(false);
         disk.store(version(2));
         disk.abort_writes(false);
         assert_eq!(disk.durable, Some(version(1)));
-        disk.full = true;
+        disk.read_only = true;
         disk.store(version(3));
         assert_eq!(disk.finish_write(false), WriteResult::Failed(version(3).generation));
         assert!(disk.is_writing());

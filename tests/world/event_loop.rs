@@ -516,7 +516,7 @@ impl World {
     fn schedule_write(&mut self, at: usize) {
         let Some(daemon) = &self.machines[at].daemon else { return };
         let disk = &self.machines[at].disk;
-        let delay = if disk.full { SECOND } else { self.rng.u64(MS..12 * MS) * disk.slow_factor() };
+        let delay = if disk.read_only { SECOND } else { self.rng.u64(MS..12 * MS) * disk.slow_factor() };
         self.clock.schedule_after(delay, WorldEvent::Written { at, run_id: daemon.run_id });
     }
 
@@ -559,9 +559,9 @@ impl World {
             return;
         }
         let disk = &mut self.machines[at].disk;
-        if disk.full {
+        if disk.read_only {
             self.clock.schedule_after(SECOND, WorldEvent::NumberWritten { at, run_id, number });
-            return;
+            return self.step_ring(at, membership::Input::RingNumberFailed);
         }
         disk.ring_number = disk.ring_number.max(number);
         self.step_ring(at, membership::Input::RingNumberStored(number));

@@ -44,7 +44,7 @@ enum FaultKind {
     Partition,
     OneWay,
     BadNetwork,
-    FullDisk,
+    BadDisk,
     ServiceDies,
     BadAgents,
     BadDevice,
@@ -91,7 +91,7 @@ const FAULT_KINDS: [FaultKind; 16] = [
     FaultKind::Partition,
     FaultKind::OneWay,
     FaultKind::BadNetwork,
-    FaultKind::FullDisk,
+    FaultKind::BadDisk,
     FaultKind::ServiceDies,
     FaultKind::BadAgents,
     FaultKind::BadDevice,
@@ -180,16 +180,16 @@ impl World {
                 note!(self, None, "NETWORK {:?}", self.network.quality);
                 self.schedule_end(6 * SECOND, FaultEnd::CalmNetwork);
             }
-            FaultKind::FullDisk => {
+            FaultKind::BadDisk => {
                 let slow = self.faults.rng.bool();
                 let disk = &mut self.machines[at].disk;
                 if slow {
                     disk.slow = true
                 } else {
-                    disk.full = true
+                    disk.read_only = true
                 }
-                note!(self, Some(at), "DISK is {}", if slow { "slow" } else { "full" });
-                self.schedule_end(6 * SECOND, FaultEnd::FreeDisk(at));
+                note!(self, Some(at), "DISK is {}", if slow { "slow" } else { "read-only" });
+                self.schedule_end(if slow { 6 } else { 20 } * SECOND, FaultEnd::FreeDisk(at));
             }
             FaultKind::ServiceDies => self.kill_service(at),
             FaultKind::BadAgents => {
@@ -418,7 +418,7 @@ impl World {
             FaultEnd::Heal => self.restore_network(),
             FaultEnd::CalmNetwork => self.network.quality = Quality::calm(&mut self.faults.rng),
             FaultEnd::FreeDisk(at) => {
-                self.machines[at].disk.full = false;
+                self.machines[at].disk.read_only = false;
                 self.machines[at].disk.slow = false;
             }
             FaultEnd::GoodManners => self.manners = FailureRates::default(),

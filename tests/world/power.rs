@@ -406,6 +406,10 @@ impl World {
     /// Switches off a node through the fence device.
     pub(crate) fn fence_off(&mut self, target: usize) {
         note!(self, Some(target), "FENCED");
+        if self.workload.is_some() && self.machines[target].disk.read_only {
+            let text = format!("{} is fenced, although only its disk has failed", MACHINES[target]);
+            self.record_violation(Err(crate::Violation::new("a_disk_gets_no_node_fenced", text)));
+        }
         self.machines[target].let_in = false;
         self.power_off(target);
         self.checks.record_off(target);

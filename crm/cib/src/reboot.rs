@@ -30,6 +30,18 @@ impl Nodes {
         online.flat_map(|(_, status)| &status.awaited_restarts).collect()
     }
 
+    /// Checks that all members can write their state: a node that returns may need their disks. `refusal` begins the
+    /// message.
+    pub fn check_disks(&self, refusal: &str) -> Result<(), RefusedChange> {
+        let mut risks = self.online().flat_map(|(node, it)| it.risks.iter().filter(|it| it.subject == node.as_str()));
+        let Some(risk) = risks.find(|it| it.kind == RiskKind::Disk) else { return Ok(()) };
+        Err(RefusedChange::new(
+            Refusal::Unavailable,
+            format!("{refusal}: {}", risk.text),
+            Some("first repair that disk"),
+        ))
+    }
+
     /// Returns `true` if all members reach the arbiter, or if there is none.
     pub fn reaches_arbiter(&self) -> bool {
         let online = self.iter().filter(|(node, _)| self.online_incarnation(node).is_some());
@@ -55,6 +67,7 @@ impl Votes<'_> {
                 "end this mode, or reboot the host yourself".to_owned(),
             );
         }
+        self.cluster.nodes.check_disks(&format!("{node} was not rebooted"))?;
         if self.keeps_quorum_without(|it| it == node, self.cluster.nodes.reaches_arbiter()) {
             return Ok(());
         }

@@ -43,6 +43,9 @@ pub struct Status {
     /// until a quorum has sent them the data and they have stored it.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub blank: BTreeSet<NodeId>,
+    /// Members that may forget the ring number of this view. They have no vote until the others make up for that.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unreserved: BTreeSet<NodeId>,
     /// Nodes on which nothing starts until a quorum has stored a version that follows their return.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub joining: BTreeSet<NodeId>,

@@ -9,7 +9,7 @@
 use crate::message::Hello;
 use cib::{Durable, Generation, Lineage, Status};
 use config::NodeId;
-use membership::{Incarnation, Versions, View};
+use membership::{Incarnation, MERGE_STEP, Term, Versions, View};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
@@ -134,7 +134,7 @@ impl Syncing {
         let members: BTreeMap<NodeId, Incarnation> =
             self.members().map(|(name, incarnation)| (name.clone(), *incarnation)).collect();
         let snapshot = self.snapshots.remove(&winner).unwrap_or_default();
-        let view = View { ring: self.view.ring.clone(), members, came_along: self.view.came_along.clone() };
+        let view = View { members, ..self.view.clone() };
         Some(Agreement { view, winner, snapshot, hellos: std::mem::take(&mut self.hellos) })
     }
 
@@ -170,6 +170,14 @@ pub(crate) fn members_without_data(hellos: &BTreeMap<NodeId, Hello>) -> BTreeSet
     hellos.iter().filter(lacks_data).map(|(name, _)| name.clone()).collect()
 }
 
+/// Returns the members that could vote for a term below `term` after a restart. There are none shortly after a secured
+/// term: a quorum remembers that one, and its merge with a new incarnation skips the following numbers.
+pub(crate) fn members_without_reserve(hellos: &BTreeMap<NodeId, Hello>, term: Term) -> BTreeSet<NodeId> {
+    let mut secured = hellos.values().flat_map(|hello| hello.lineage.stored_by.values()).map(|it| it.term);
+    let is_skipped = secured.any(|it| it.series() == term.series() && term.view < it.view + MERGE_STEP);
+    hellos.iter().filter(|(_, hello)| hello.is_unreserved && !is_skipped).map(|(name, _)| name.clone()).collect()
+}
+
 /// Returns the protocol version of a view: the highest that all members support. Hellos without a version in common
 /// with this node were ignored earlier.
 pub(crate) fn common_version(hellos: &BTreeMap<NodeId, Hello>, own: Versions) -> Option<u8> {
@@ -199,6 +207,7 @@ mod tests {
             ring: RingId { number: 1, representative: node.clone() },
             lineage: Lineage::default(),
             is_alone: false,
+            is_unreserved: false,
             founding_ms: None,
             restores_secrets: false,
             revoked: BTreeMap::new(),

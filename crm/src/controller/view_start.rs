@@ -9,7 +9,7 @@ use crate::shell::Moment;
 use api::event::EventKind;
 use cib::{Generation, NodeStatus};
 use config::NodeId;
-use membership::View;
+use membership::{Term, View};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
@@ -30,6 +30,7 @@ impl Controller {
             ring: view.ring.clone(),
             lineage: self.cib.lineage(&view.members.keys().cloned().collect()),
             is_alone: self.cib.votes().roll().settled.votes.keys().eq([&self.me]),
+            is_unreserved: !view.is_reserved,
             founding_ms: self.founding.map(|_| now.wall_ms),
             restores_secrets: self.founding.is_some()
                 && durable.generation == Generation::default()
@@ -157,6 +158,7 @@ impl Controller {
         let cold_start = hellos.values().all(|hello| hello.progress.quorate.is_none()).then_some(won.term);
         let is_reunion = hellos.values().any(|hello| hello.progress.was_isolated());
         self.cib.status.founding_ms = hellos.values().filter_map(|hello| hello.founding_ms).max();
+        let unreserved = sync::members_without_reserve(&hellos, Term { view: view.ring.number, ..won.term });
         let own = hellos.into_iter().map(|(name, hello)| (name, hello.own)).collect();
         // The evidence of the winner is not older than its boot.
         let mut returned = view.members.clone();
@@ -166,7 +168,7 @@ impl Controller {
         let mut turns = self.cib.begin_view(&view.members, &own);
         self.cib.doubt_given_up_nodes(&returned.into_keys().collect(), &mut turns);
         self.forgot = blank.contains(&self.me);
-        self.cib.status.blank = blank;
+        (self.cib.status.blank, self.cib.status.unreserved) = (blank, unreserved);
         // A result that a paused node sends much later must not match a new request.
         self.cib.status.fencing.next = view.ring.number << 32;
         let quorum = self.cib.decide_quorum(&view);

@@ -43,6 +43,8 @@ pub enum MulticastError {
 pub(crate) enum Note {
     /// Ring numbers up to this one are reserved on disk.
     Stored(u64),
+    /// Ring numbers cannot be reserved.
+    NotStored,
     /// Warning for the log.
     Warning(String),
     /// Addresses of each of a peer's links. The list is empty for a link whose name has no address.

@@ -1,14 +1,14 @@
 //! The stored ring number: the highest that an earlier incarnation of this node may have used. Ring numbers must be
 //! unique, so the next incarnation starts above it.
 //!
-//! The file `ring-number` in the state directory contains the line `ring-number N CHECKSUM`. A helper thread replaces
-//! it atomically and syncs it to disk, since a disk may take seconds and the ring cannot wait. Numbers are reserved in
-//! blocks ahead of need: a slow disk causes no delay, and a full disk leaves time to react.
+//! The file `ring-number` in the state directory contains the line `ring-number N CHECKSUM`. A helper thread
+//! overwrites and syncs it, since a disk may take seconds and the ring cannot wait. This needs no free space, and the
+//! checksum shows a write that a power cut has interrupted. Numbers are reserved in blocks ahead of need.
 
 use crate::mailbox::{Mailbox, Note};
 use membership::codec::checksum;
 use std::fs::{self, File};
-use std::io::{self, Read};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
@@ -16,7 +16,6 @@ use std::thread;
 use std::time::Duration;
 
 const FILE: &str = "ring-number";
-const TEMPORARY_FILE: &str = ".ring-number.new";
 const LABEL: &str = "ring-number ";
 /// Interval between attempts to write the file after an error.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
@@ -73,10 +72,11 @@ pub(crate) fn parse(text: &[u8]) -> Option<u64> {
 }
 
 fn store_ring_number(dir: &Path, number: u64) -> io::Result<()> {
-    let beside = dir.join(TEMPORARY_FILE);
-    fs::write(&beside, encode(number))?;
-    File::open(&beside)?.sync_all()?;
-    fs::rename(&beside, dir.join(FILE))?;
+    let text = encode(number);
+    let mut file = File::options().write(true).create(true).truncate(false).open(dir.join(FILE))?;
+    file.write_all(text.as_bytes())?;
+    file.set_len(text.len() as u64)?;
+    file.sync_all()?;
     File::open(dir)?.sync_all()
 }
 
@@ -108,13 +108,13 @@ fn write_ring_numbers(dir: &Path, mailbox: &Mailbox, requests: &Receiver<u64>) {
                     if !is_logged {
                         is_logged = true;
                         mailbox.post(Note::Warning(format!(
-                            "cannot store the ring number in {}: {error}; retrying every {} s. The ring continues, \
-                             but this node cannot join new views when its reserved ring numbers are used up: make \
-                             room on the disk",
+                            "cannot store the ring number in {}: {error}; retrying every {} s. Until then, this node \
+                             cannot join a cluster that it has left: repair the disk",
                             dir.join(FILE).display(),
                             RETRY_INTERVAL.as_secs()
                         )));
                     }
+                    mailbox.post(Note::NotStored);
                     match requests.recv_timeout(RETRY_INTERVAL) {
                         Ok(newer) => number = number.max(newer),
                         Err(RecvTimeoutError::Timeout) => {}
@@ -176,14 +176,18 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let state = dir.path().join("state");
         fs::create_dir(&state).unwrap();
-        // The temporary file cannot be created, because a directory has its name.
-        fs::create_dir(state.join(TEMPORARY_FILE)).unwrap();
+        // The file cannot be written, because a directory has its name.
+        fs::create_dir(state.join(FILE)).unwrap();
         let mailbox = Arc::new(Mailbox::new().unwrap());
         let keeper = start_writer(state.clone(), Arc::clone(&mailbox)).unwrap();
         keeper.send(128).unwrap();
-        let Note::Warning(text) = next(&mailbox) else { panic!("a warning first") };
-        assert!(text.contains("make room on the disk"), "{text}");
-        fs::remove_dir(state.join(TEMPORARY_FILE)).unwrap();
+        let mut notes = Vec::new();
+        while notes.len() < 2 {
+            thread::sleep(Duration::from_millis(1));
+            notes.extend(mailbox.take_pending(|| 0).notes);
+        }
+        assert!(matches!(&notes[..], [Note::Warning(text), Note::NotStored, ..] if text.contains("repair the disk")));
+        fs::remove_dir(state.join(FILE)).unwrap();
         keeper.send(64).unwrap();
         assert!(matches!(next(&mailbox), Note::Stored(128)), "the highest number, and no second warning");
     }

@@ -20,7 +20,7 @@ fn nth(n: usize) -> NodeId {
 fn view(number: u64, members: impl IntoIterator<Item = NodeId>) -> View {
     let members: BTreeMap<NodeId, Incarnation> = members.into_iter().map(|name| (name, Incarnation(1))).collect();
     let representative = members.keys().next().cloned().unwrap_or_else(|| node("nobody"));
-    View { ring: RingId { number, representative }, members, came_along: BTreeSet::new() }
+    View { ring: RingId { number, representative }, members, came_along: BTreeSet::new(), is_reserved: true }
 }
 
 fn options(two_node: bool, wait: Option<bool>, tie: Option<TieBreaker>) -> QuorumOptions {

@@ -558,7 +558,8 @@ impl Core {
             past.deliver_rest(regular, &came_along, &mut |delivery| self.outputs.push(Output::Deliver(delivery)));
         }
         let members = next.members.iter().cloned().collect();
-        self.push_output(Output::View(View { ring: next.id.clone(), members, came_along }));
+        let is_reserved = self.numbers.is_reserved(next.id.number);
+        self.push_output(Output::View(View { ring: next.id.clone(), members, came_along, is_reserved }));
         self.outbox.restart_message();
         self.fresh = false;
         self.status.views += 1;
@@ -585,7 +586,8 @@ impl Core {
 
     pub(crate) fn status(&self) -> RingStatus {
         let silence = self.peers.iter().map(|(node, peer)| (node.clone(), peer.silence(self.now))).collect();
-        RingStatus { silence, queued: self.outbox.len(), times: self.timers.derived_times(), ..self.status.clone() }
+        let (queued, lacks_reserve) = (self.outbox.len(), !self.numbers.has_reserve());
+        RingStatus { silence, queued, lacks_reserve, times: self.timers.derived_times(), ..self.status.clone() }
     }
 }
 

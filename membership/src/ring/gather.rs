@@ -10,7 +10,8 @@
 //! keep busy hosts from replying.
 //!
 //! A node cannot take part in the next ring until its disk has confirmed a number for it. Until then it is silent, so
-//! that no node waits for it, and a slow or full disk does not disturb an existing view.
+//! that no node waits for it, and a slow disk does not disturb an existing view. If the disk reports an error, a node
+//! that has been in a view takes part without that confirmation.
 //!
 //! Nodes that exclude a running node finish their ring before they merge with others. In a merge the exclusion would
 //! spread and cause further ones, so that a large cluster could stay in many small rings.
@@ -23,6 +24,7 @@ use super::interface::{Notice, Output};
 use super::listen::Listen;
 use super::log::Log;
 use super::machine::{Phase, PhaseEvent};
+use super::numbers::MERGE_STEP;
 use super::operate::Operate;
 use super::ring_time::Moment;
 use crate::frame::{self, Candidate, CandidateStatus, Data, EncodedNames, Frame, Join};
@@ -146,7 +148,7 @@ impl Gather {
     }
 
     pub(crate) fn deadline(&self, core: &Core) -> Moment {
-        if !core.numbers.has_reserve() {
+        if !core.numbers.can_follow() {
             return self.next_join;
         }
         let timers = &core.timers;
@@ -338,7 +340,7 @@ impl Gather {
     // ---- timers ----
 
     fn tick(mut self, core: &mut Core) -> Phase {
-        if !core.numbers.has_reserve() {
+        if !core.numbers.can_follow() {
             (self.began, self.changed, self.agreed) = (core.now, core.now, None);
             self.next_join = core.now + core.timers.join;
             return Phase::Gather(self);
@@ -444,7 +446,7 @@ impl Gather {
 
     /// Sends this node's proposal to `node` only.
     fn send_join(&self, core: &mut Core, node: &NodeId) {
-        if core.numbers.has_reserve() {
+        if core.numbers.can_follow() {
             let join = self.encode_join(core, false);
             core.send(node, join);
         }
@@ -482,7 +484,10 @@ impl Gather {
     /// Forms the ring. Called on the representative when all candidates agree.
     fn form_ring(mut self, core: &mut Core) -> Phase {
         let notified = self.living_candidates().filter_map(|(node, _)| self.opinions.get(node)).map(|o| o.number).max();
-        let number = notified.unwrap_or(0).max(core.numbers.highest_used()) + 1;
+        let highest = notified.unwrap_or(0).max(core.numbers.highest_used());
+        let before = |node| self.past.as_ref().and_then(|past| past.log.incarnation(node));
+        let is_merge = self.living_candidates().any(|(node, incarnation)| before(node) != Some(*incarnation));
+        let number = highest + if is_merge && highest > 0 { MERGE_STEP } else { 1 };
         // Other candidates may still wait for this node's agreement, so it is sent now.
         self.broadcast_join(core);
         core.numbers.use_number(number);

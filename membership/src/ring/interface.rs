@@ -60,6 +60,8 @@ pub enum Input {
     LinkDown(NodeId),
     /// Ring numbers up to this one are reserved on stable storage. Reply to [`Output::StoreRingNumber`].
     RingNumberStored(u64),
+    /// The write for [`Output::StoreRingNumber`] has failed, and is repeated.
+    RingNumberFailed,
     /// New options. They do not cause a new view, unless a member is removed.
     Reconfigure(Reconfiguration),
     /// Leave the cluster: notify the peers, then stop.
@@ -177,6 +179,8 @@ pub enum Notice {
 pub struct RingStatus {
     /// Current phase: "listen", "gather", "commit", "recover", "operate" or "left".
     pub phase: &'static str,
+    /// `true` if this node admits no other nodes, because it has not stored a ring number for them.
+    pub lacks_reserve: bool,
     /// Number of views that this node has installed.
     pub views: u64,
     /// Number of tokens that this node has received.

@@ -86,7 +86,8 @@ impl Ring {
             }
             Input::LinkUp(peer) => self.core.link_up(&peer),
             Input::LinkDown(peer) => self.core.link_down(&peer),
-            Input::RingNumberStored(number) => self.confirm_stored(number),
+            Input::RingNumberStored(number) => self.record_write(Some(number)),
+            Input::RingNumberFailed => self.record_write(None),
             Input::Reconfigure(to) => {
                 if self.core.reconfigure(to)
                     && let Phase::Operate(operate) = &mut self.phase
@@ -191,18 +192,27 @@ impl Ring {
         };
     }
 
-    /// Records that ring numbers up to `number` are on disk. A node that was silent without a number starts to send.
-    fn confirm_stored(&mut self, number: u64) {
+    /// Records that ring numbers up to `stored` are on disk, or that the write has failed. A node that was silent
+    /// without a number starts to send. A view whose number was not reserved ends, so that this node has its vote in
+    /// the next.
+    fn record_write(&mut self, stored: Option<u64>) {
         let core = &mut self.core;
-        let before = core.numbers.has_reserve();
-        core.numbers.confirm_stored(number);
-        if core.numbers.has_reserve() && !before {
-            core.schedule_heartbeat();
-            self.phase = match mem::replace(&mut self.phase, Phase::Left) {
-                Phase::Gather(p) => Phase::Gather(p.restart_timeouts(core)),
-                other => other,
-            };
+        let (had_reserve, could_follow) = (core.numbers.has_reserve(), core.numbers.can_follow());
+        let was_reserved = core.numbers.is_reserved(core.numbers.highest_used());
+        match stored {
+            Some(number) => core.numbers.confirm_stored(number),
+            None => core.numbers.may_exceed = !core.fresh,
         }
+        if core.numbers.has_reserve() && !had_reserve {
+            core.schedule_heartbeat();
+        }
+        self.phase = match mem::replace(&mut self.phase, Phase::Left) {
+            Phase::Gather(p) if core.numbers.can_follow() && !could_follow => Phase::Gather(p.restart_timeouts(core)),
+            Phase::Operate(p) if core.numbers.has_reserve() && !was_reserved => {
+                p.end_view(core, "the disk works again")
+            }
+            other => other,
+        };
     }
 
     /// Sends a heartbeat if one is due.
@@ -219,8 +229,8 @@ impl Ring {
             Phase::Left => return,
         };
         // These heartbeats invite peers to a merge. Without a stored ring number, this node could not take part in it.
-        let calls = matches!(self.phase, Phase::Gather(_)) || members.len() == 1;
-        if calls && !self.core.numbers.has_reserve() {
+        let is_waiting = matches!(self.phase, Phase::Gather(_)) && !self.core.numbers.can_follow();
+        if is_waiting || members.len() == 1 && !self.core.numbers.has_reserve() {
             self.core.skip_heartbeat();
             return;
         }

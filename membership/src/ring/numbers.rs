@@ -1,10 +1,16 @@
 //! Ring numbers. Each number is used only once, even if this node restarts. Numbers are reserved on stable storage in
 //! blocks, so that no disk write delays the next view after a loss.
+//!
+//! A member whose disk fails continues with numbers that are not reserved. Its next incarnation may use them again, so
+//! each view shows whether its number is reserved.
 
 use super::interface::Output;
 
 /// Size of a block of reserved numbers.
 const BLOCK_SIZE: u64 = 1024;
+/// Minimum increase of the ring number if a ring gains a member. The numbers in between are left to rings that have
+/// only lost members.
+pub const MERGE_STEP: u64 = 16;
 /// Maximum difference between a peer's ring number and the numbers that this node has stored. Each view uses one number
 /// and each restart about 1000, so a cluster stays far below this even if this node has no numbers yet. A peer with a
 /// higher number is faulty, and this node must not follow it: other members would then refuse this node.
@@ -20,11 +26,13 @@ pub(crate) struct RingNumbers {
     asked: u64,
     /// Highest number that this node has used or that a peer has reported.
     sight: u64,
+    /// `true` if this node may exceed its reserve, because its disk has failed.
+    pub(crate) may_exceed: bool,
 }
 
 impl RingNumbers {
     pub(crate) fn new(floor: u64) -> RingNumbers {
-        RingNumbers { used: floor, stored: floor, asked: floor, sight: floor }
+        RingNumbers { used: floor, stored: floor, asked: floor, sight: floor, may_exceed: false }
     }
 
     /// Returns the highest ring number that this node may have used.
@@ -34,7 +42,12 @@ impl RingNumbers {
 
     /// Returns `true` if this node may join ring `number` now.
     pub(crate) fn may_use(&self, number: u64) -> bool {
-        number > self.used && number <= self.stored
+        number > self.used && (self.may_exceed || self.is_reserved(number))
+    }
+
+    /// Returns `true` if later incarnations of this node start above `number`.
+    pub(crate) fn is_reserved(&self, number: u64) -> bool {
+        number <= self.stored
     }
 
     /// Returns `true` if a healthy peer can have this ring number.
@@ -45,7 +58,13 @@ impl RingNumbers {
     /// Returns `true` if this node can join a ring with a number above all known ones. Otherwise it would delay its
     /// peers until its disk has stored a higher number.
     pub(crate) fn has_reserve(&self) -> bool {
-        self.stored > self.sight
+        self.is_reserved(self.sight + MERGE_STEP)
+    }
+
+    /// Returns `true` if this node can continue with its members in a new ring. Only a node with a reserve begins a
+    /// merge.
+    pub(crate) fn can_follow(&self) -> bool {
+        self.may_exceed || self.has_reserve()
     }
 
     pub(crate) fn use_number(&mut self, number: u64) {
@@ -55,7 +74,7 @@ impl RingNumbers {
     }
 
     pub(crate) fn confirm_stored(&mut self, number: u64) {
-        self.stored = self.stored.max(number);
+        (self.stored, self.may_exceed) = (self.stored.max(number), false);
         self.asked = self.asked.max(number);
     }
 

@@ -168,7 +168,7 @@ impl Operate {
         gather.handle_event(core, PhaseEvent::Tick)
     }
 
-    fn end_view(self, core: &mut Core, reason: &str) -> Phase {
+    pub(crate) fn end_view(self, core: &mut Core, reason: &str) -> Phase {
         core.push_notice(Notice::Gathering { reason: reason.to_owned() });
         let gather = self.into_gather(core);
         gather.handle_event(core, PhaseEvent::Tick)

@@ -73,7 +73,11 @@ const SCENARIOS: &[Scenario] = &[
         kind: "disk",
         words: "beta cannot write its state",
         produce: |sandbox| {
-            change_file(sandbox, |path| fs::create_dir(path), "box/beta/state/cib.json.new")?;
+            change_file(
+                sandbox,
+                |path| fs::remove_file(path).and_then(|()| fs::create_dir(path)),
+                "box/beta/state/cib.json.new",
+            )?;
             sandbox.apply_mark("alpha").map(drop)
         },
         end: Some(|sandbox| change_file(sandbox, |path| fs::remove_dir(path), "box/beta/state/cib.json.new")),

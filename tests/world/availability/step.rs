@@ -49,6 +49,8 @@ pub(super) enum Fault {
     Reboot(usize, bool),
     FailNextBoot(usize),
     CrashDaemon(usize),
+    /// Each write to the disk of a host fails, if all hosts are up. With `false`, the disk is repaired.
+    BreakDisk(usize, bool),
 }
 
 impl Step {
@@ -57,6 +59,7 @@ impl Step {
     pub(super) fn needs_rest(self, hosts: usize) -> bool {
         match self {
             Step::Fault(Fault::StopByHand(_) | Fault::StartByHand(_)) | Step::Command(Command::ConfirmOff(_)) => true,
+            Step::Fault(Fault::BreakDisk(_, is_broken)) => is_broken,
             Step::Fault(Fault::Return(_)) => false,
             Step::Fault(_) | Step::Command(Command::PermitReboot(_) | Command::Reboot(_)) => hosts == 2,
             Step::Command(_) => false,
@@ -183,6 +186,14 @@ impl Workload {
             }
             13 => (vec![Run(C::Reboot(host))], None),
             14..=16 if let Some(undo) = self.undo.pop_front() => (vec![undo], None),
+            17 if self.intent.modes.len() > 2 => {
+                let mut steps = vec![F::BreakDisk(host, true)];
+                for other in (0..self.intent.modes.len()).filter(|it| *it != host) {
+                    let faults = [F::Lose(other), F::Reboot(other, true), F::CrashDaemon(other)];
+                    steps.extend([faults[rng.usize(..faults.len())], F::Return(other)]);
+                }
+                (steps.into_iter().chain([F::BreakDisk(host, false)]).map(Cause).collect(), None)
+            }
             _ => (vec![single[rng.usize(..single.len())]], None),
         };
         self.steps.extend(steps);

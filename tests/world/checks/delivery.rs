@@ -51,6 +51,8 @@ struct MessageOrder {
 struct DeliveryState {
     /// Highest ring number that the node ever installed, also before restarts.
     highest: u64,
+    /// Highest ring number that later incarnations must exceed, too.
+    reserved: u64,
     /// Current view of this daemon process.
     view: Option<ViewId>,
     last_seq: u64,
@@ -85,12 +87,13 @@ impl Deliveries {
     /// Resets the state of a node whose daemon was restarted.
     pub(crate) fn reset_node(&mut self, machine: usize) {
         let place = &mut self.machines[machine];
-        *place = DeliveryState { highest: place.highest, ..DeliveryState::default() };
+        *place = DeliveryState { highest: place.reserved, reserved: place.reserved, ..DeliveryState::default() };
     }
 
     /// Records that a node has lost the ring numbers on its disk.
     pub(crate) fn forget_ring_numbers(&mut self, machine: usize) {
-        self.machines[machine].highest = 0;
+        let place = &mut self.machines[machine];
+        (place.highest, place.reserved) = (0, 0);
     }
 
     /// Checks that all members deliver the same messages with the same, growing sequence numbers. In the regular
@@ -161,7 +164,7 @@ impl Deliveries {
         Ok(())
     }
 
-    /// Checks that ring numbers grow on each node, also across restarts. Records the new view.
+    /// Checks that ring numbers grow on each node, and reserved ones across restarts. Records the new view.
     pub(crate) fn ring_numbers_grow(&mut self, machine: usize, view: &View) -> Verdict {
         let place = &mut self.machines[machine];
         if view.ring.number <= place.highest {
@@ -170,7 +173,13 @@ impl Deliveries {
                 format!("{} installs view {} after ring number {}", MACHINES[machine], view.ring, place.highest),
             ));
         }
-        *place = DeliveryState { highest: view.ring.number, view: Some(ViewId::of(view)), ..DeliveryState::default() };
+        let reserved = if view.is_reserved { view.ring.number } else { place.reserved };
+        *place = DeliveryState {
+            highest: view.ring.number,
+            reserved,
+            view: Some(ViewId::of(view)),
+            ..DeliveryState::default()
+        };
         Ok(())
     }
 }

@@ -245,12 +245,20 @@ impl Cib {
             may_lack_nodes: lacks_dropped || is_unfounded,
             replies: self.status.arbiter_replies.clone(),
         };
-        let quorum = compute_quorum(view, &self.votes().roll(), &self.config.quorum, &seen);
+        let mut view = view.clone();
+        view.members.retain(|node, _| !self.status.unreserved.contains(node));
+        let quorum = compute_quorum(&view, &self.votes().roll(), &self.config.quorum, &seen);
         Quorum { opponent: self.votes().opponent().filter(|_| !quorum.quorate).cloned(), ..quorum }
     }
 
     /// Decides if the synchronised view has quorum. The last of two nodes first takes the vote of the other one.
     pub fn decide_quorum(&mut self, view: &View) -> Quorum {
+        // The ring number is safe if each later quorum has a node that remembers it.
+        let may_forget = |node: &NodeId| !view.contains(node) || self.status.unreserved.contains(node);
+        let is_remembered = self.votes().roll().electorates().all(|it| !it.tally(may_forget, true).has_quorum());
+        if is_remembered || self.quorum(view, &self.status.blank).quorate {
+            self.status.unreserved.clear();
+        }
         let quorum = self.quorum(view, &self.status.blank);
         if quorum.opponent.is_some() && self.take_opponents_vote() {
             self.quorum(view, &self.status.blank)

@@ -135,7 +135,7 @@ impl<'c> Partition<'c> {
         let members: BTreeMap<NodeId, Incarnation> =
             self.hosts.values().map(|host| (host.controller.me.clone(), host.controller.incarnation)).collect();
         let ring = RingId { number, representative: members.keys().next().expect("a view has members").clone() };
-        let (view, now) = (View { ring, members, came_along: BTreeSet::new() }, self.cluster.now());
+        let (view, now) = (View { ring, members, came_along: BTreeSet::new(), is_reserved: true }, self.cluster.now());
         for at in self.members().iter() {
             let host = self.host(at);
             (host.ring_number, host.is_deaf, host.is_off) = (number, false, false);

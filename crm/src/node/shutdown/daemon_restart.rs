@@ -213,6 +213,7 @@ pub(crate) fn check_request(member: &Member, node: &NodeId) -> Result<Incarnatio
         let why = format!("the daemon of {node} was not restarted: {node} is offline");
         return Err(RefusedChange::new(Refusal::Unavailable, why, Some("see: paceline status")));
     };
+    member.cib().status.nodes.check_disks(&format!("the daemon of {node} was not restarted"))?;
     let reboots = &member.cib().durable.reboots;
     // The command before its reboot would end with the daemon.
     if reboots.takes_down(node) && reboots.empties(node) {

@@ -180,6 +180,8 @@ pub(super) struct Cluster {
     pub(super) migrations_may_fail: bool,
     /// Target and service of the last migration, until an agent is called for the service there.
     pub(super) arrived: Option<(NodeId, String)>,
+    /// Nodes that have not reserved the ring numbers of their next views.
+    pub(super) unreserved: BTreeSet<NodeId>,
     /// Hosts without power.
     powered_off: BTreeSet<NodeId>,
     pub(super) replies: Vec<(NodeId, ClientId, ControlResponse)>,
@@ -249,6 +251,7 @@ impl Cluster {
             is_deceived: false,
             migrations_may_fail: false,
             arrived: None,
+            unreserved: BTreeSet::new(),
             powered_off: BTreeSet::new(),
             replies: Vec::new(),
             has_reported_idle: 0,
@@ -369,12 +372,18 @@ impl Cluster {
             self.parts.push(Part { ring: ring.clone(), members: members.clone(), seq: 0, unordered: VecDeque::new() });
             for name in members.keys() {
                 self.miss_silent(name, &members);
-                let came_along = [name.clone()].into();
-                let view = View { ring: ring.clone(), members: members.clone(), came_along };
+                let (came_along, is_reserved) = ([name.clone()].into(), !self.unreserved.contains(name));
+                let view = View { ring: ring.clone(), members: members.clone(), came_along, is_reserved };
                 self.step(name, Input::View(view));
             }
         }
         self.parts.retain(|part| !part.members.is_empty());
+    }
+
+    /// Like [`Cluster::join`] with one group, and the ring number of a merge.
+    pub(super) fn merge(&mut self, names: &[&str]) {
+        self.number += membership::MERGE_STEP - 1;
+        self.join(&[names]);
     }
 
     /// Installs a view for each node alone. All views have the same number, as after the failure of a network.
@@ -920,7 +929,12 @@ impl Cluster {
         self.parts =
             vec![Part { ring: ring.clone(), members: incarnations.clone(), seq: 0, unordered: VecDeque::new() }];
         for name in incarnations.keys() {
-            let view = View { ring: ring.clone(), members: incarnations.clone(), came_along: [name.clone()].into() };
+            let view = View {
+                ring: ring.clone(),
+                members: incarnations.clone(),
+                came_along: [name.clone()].into(),
+                is_reserved: true,
+            };
             self.step(name, Input::View(view));
         }
     }

@@ -103,7 +103,7 @@ fn replay(record: &str, now: Instant) -> (String, Vec<String>) {
                     .collect();
                 let representative = members.keys().next().unwrap().clone();
                 let ring = RingId { number: number.parse().unwrap(), representative };
-                let next = View { ring, came_along: [node(ME)].into(), members };
+                let next = View { ring, came_along: [node(ME)].into(), members, is_reserved: true };
                 controller
                     .get_or_insert_with(|| controller_of(next.members[&node(ME)]))
                     .on_view(next.clone(), Moment { at: now, wall_ms: 0 });

@@ -221,3 +221,49 @@ fn the_command_that_manages_a_resource_changes_the_table_with_the_option() {
         assert_eq!(is_unmonitored, rest.contains("maintenance"), "{summary:?}");
     }
 }
+
+#[test]
+fn no_node_restarts_or_reboots_while_a_member_cannot_write() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    let generation = cluster.nodes[&node("beta")].generation();
+    cluster.step(&node("beta"), Input::StoreFailed { generation, reason: "read-only".to_owned() });
+    cluster.settle();
+    let action = api::control::RebootAction::Start { nodes: vec![node("gamma")], command: None };
+    for request in
+        [ControlRequest::Reboot { action }, ControlRequest::RestartDaemon { node: node("gamma"), wait: false }]
+    {
+        let why = super::cluster::refusal(cluster.ask("alpha", request));
+        assert!(why.contains("beta cannot write its state"), "{why}");
+    }
+}
+
+#[test]
+fn a_member_that_may_forget_the_ring_number_votes_only_if_others_remember_it() {
+    let broken = |names: &[&str], rest: &str| {
+        let mut cluster = Cluster::idle(names, rest);
+        cluster.unreserved.insert(node("alpha"));
+        cluster.slow_disks.insert(node("alpha"));
+        cluster
+    };
+    let is_quorate = |cluster: &mut Cluster| {
+        cluster.settle();
+        cluster.nodes[&node("alpha")].is_quorate()
+    };
+    let mut cluster = broken(THREE, "");
+    cluster.merge(THREE);
+    assert!(is_quorate(&mut cluster));
+    cluster.power_off("gamma");
+    cluster.join(&[&["alpha", "beta"]]);
+    assert!(is_quorate(&mut cluster), "gamma skips this number when it meets the next incarnation of alpha");
+    cluster.merge(&["alpha", "beta"]);
+    assert!(!is_quorate(&mut cluster), "gamma and the next incarnation of alpha could get a lower term");
+
+    let mut cluster = broken(THREE, "");
+    cluster.unreserved.insert(node("beta"));
+    cluster.merge(THREE);
+    assert!(!is_quorate(&mut cluster), "alpha and beta could get a lower term after a power failure");
+
+    let mut pair = broken(&["alpha", "beta"], "[quorum]\ntwo-node = true\n");
+    pair.merge(&["alpha", "beta"]);
+    assert!(is_quorate(&mut pair), "each later quorum has beta");
+}

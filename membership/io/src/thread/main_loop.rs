@@ -267,6 +267,7 @@ impl MainLoop {
                     self.process_arrivals(now);
                 }
                 Note::Stored(number) => self.step(now, Input::RingNumberStored(number)),
+                Note::NotStored => self.step(now, Input::RingNumberFailed),
                 Note::Warning(text) => (self.on_event)(RingEvent::Warning(text)),
                 Note::Status(answer) => answer(self.status(now)),
                 Note::Pulse(answer) => {

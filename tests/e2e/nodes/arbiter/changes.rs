@@ -16,7 +16,9 @@ pub fn replaced() -> Result<(), String> {
     let (old, new) = (Arbiter::new("old")?, Arbiter::new("new")?);
     with_nodes(&PAIR, &service("db", ""), |sandbox| {
         add(sandbox, &old)?;
-        sandbox.shell("beta", "mkdir box/beta/state/cib.json.new")?.expect_output(0, &[])?;
+        sandbox
+            .shell("beta", "rm box/beta/state/cib.json.new && mkdir box/beta/state/cib.json.new")?
+            .expect_output(0, &[])?;
         add(sandbox, &new).err().ok_or("the change was acknowledged, although beta has not stored it")?;
         steps(sandbox, &["cut beta", "kill beta"])?;
         sandbox.shell("alpha", "rmdir box/beta/state/cib.json.new")?.expect_output(0, &[])?;

@@ -178,6 +178,7 @@ fn untimed_tests() -> Vec<Test> {
         ("disk: read-only on one node, then on two", Needs::Root(&[]), disk::read_only),
         ("disk: restart with a read-only disk", Needs::Root(&[]), disk::restart_on_read_only),
         ("joining: three nodes from scratch", Needs::Nothing, joining::from_nothing),
+        ("joining: power cuts after commands that write files", Needs::Root(joining::DISK_FILES), joining::power_cuts),
         ("recovery: the first node with a damaged state", Needs::Time, recovery::first_node),
         ("recovery: a node whose file lacks a member", Needs::Time, recovery::second_node),
         ("recovery: a removed node next to an outdated one", Needs::Time, recovery::removed_node),

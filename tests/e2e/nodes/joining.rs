@@ -49,7 +49,10 @@ impl Machines {
         let place = |path: &str| home.join(path).display().to_string();
         let text = fs::read_to_string(&file).map_err(|error| format!("{}: {error}", file.display()))?;
         let text = text.replace("/var/lib/paceline", &place("state")).replace("/run/paceline", &place("run"));
-        fs::write(&file, text + "realtime = false\n").map_err(|error| error.to_string())?;
+        if !text.contains("realtime") {
+            let written = fs::write(&file, text + "realtime = false\n");
+            written.and_then(|()| fs::File::open(&file)?.sync_all()).map_err(|error| error.to_string())?;
+        }
         let log = fs::File::create(home.join("log")).map_err(|error| error.to_string())?;
         let mut daemon = Command::new(programs::directory().join("pacelined"));
         daemon.arg("--config").arg(&file).stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
@@ -156,6 +159,89 @@ pub fn from_nothing() -> Result<(), String> {
     add_remote_node(&mut machines)?;
     from_backup(&mut machines)?;
     remove_authority(&mut machines)
+}
+
+/// ext4 on a loop device, mounted at this directory. Its image is next to it.
+struct Disk(PathBuf);
+
+impl Disk {
+    /// Sends `EXT4_IOC_SHUTDOWN` without a flush, which discards all that was not synced. With a second argument, it
+    /// first syncs another file: then new names are on the disk, but not their content.
+    const CUT: &str = "import fcntl, os, struct, sys
+file = os.open(sys.argv[1] + '/other', os.O_CREAT | os.O_WRONLY)
+if sys.argv[2:]: os.write(file, b'x'); os.fsync(file)
+fcntl.ioctl(file, 0x8004587D, struct.pack('I', 2))";
+
+    fn shell(&self, script: &str) -> Result<String, String> {
+        run("sh", &["-ec", script, &self.0.display().to_string(), Disk::CUT])
+    }
+
+    /// Cuts the power, and checks that all files are unchanged except those that a daemon does not report as written.
+    fn cut_power(&self, after: &str, is_busy: bool) -> Result<(), String> {
+        let list = r#"cd "$0"; find . -type f ! -name other ! -name log ! -path '*/run/*' \
+            \( ! -path '*/state/*' -o -name cib.json -o -path '*/versions/*' \) ! -name '*.new' \
+            -printf '%m ' -exec cksum {} ';' | sort -k4"#;
+        let before = self.shell(list)?;
+        let busy = if is_busy { "busy" } else { "" };
+        self.shell(&format!(r#"python3 -c "$1" "$0" {busy}; umount "$0"; mount -o loop "$0.image" "$0""#))?;
+        let left = self.shell(list)?;
+        if left == before { Ok(()) } else { Err(format!("a power cut after {after} changed\n{before}to\n{left}")) }
+    }
+}
+
+impl Drop for Disk {
+    fn drop(&mut self) {
+        let _ = self.shell(r#"umount --lazy "$0"; rm -r "$0" "$0.image""#);
+    }
+}
+
+/// Programs that [`power_cuts`] needs.
+pub const DISK_FILES: &[&str] = &["/usr/sbin/mkfs.ext4", "/usr/bin/python3"];
+
+/// Cuts the power after each command that reports files as written, on an idle host and on a busy one.
+pub fn power_cuts() -> Result<(), String> {
+    for is_busy in [true, false] {
+        let disk = Disk(std::env::temp_dir().join(format!("paceline-power-{}", std::process::id())));
+        disk.shell(
+            r#"truncate -s 256M "$0.image"; mkfs.ext4 -q "$0.image"; mkdir "$0"; mount -o loop "$0.image" "$0""#,
+        )?;
+        let paceline = programs::directory().join("paceline").display().to_string();
+        let mut machines = Machines { directory: disk.0.join("etc"), paceline: paceline.clone(), children: Vec::new() };
+        let start = |machines: &mut Machines| {
+            machines.start("alpha")?;
+            machines.until("alpha", "quorum", |status| status.contains("Quorate"))
+        };
+        let cut = |machines: &mut Machines, after: &str| {
+            machines.kill("invitation");
+            machines.kill("alpha");
+            disk.cut_power(after, is_busy)
+        };
+        let [home, ca, backup, key, file, new] = ["alpha", "alpha/ca", "backup", "key", "file.toml", "new"]
+            .map(|name| machines.home(name).display().to_string());
+        let host = |directory| ["--directory", directory, "--name", "alpha", "--no-start"];
+        run(&paceline, &[&["cluster", "init", "born", "--address", "127.9.1.1"][..], &host(&home)].concat())?;
+        cut(&mut machines, "init")?;
+
+        start(&mut machines)?;
+        let invitation = machines.invite("alpha", &[])?;
+        machines.join(&invitation, "beta", "beta", "127.9.1.2")?;
+        cut(&mut machines, "join")?;
+
+        start(&mut machines)?;
+        machines.ask("alpha", &["config", "draft", &file])?;
+        machines.ask("alpha", &["property", "set", "fencing-enabled=false", "--file", &file])?;
+        machines.ask("alpha", &["apply", &file, "--yes"])?;
+        cut(&mut machines, "apply")?;
+
+        start(&mut machines)?;
+        machines.ask("alpha", &["secret", "set", "text", "--from-file", &file])?;
+        machines.ask("alpha", &["cluster", "backup", &backup, "--ca", &ca, "--key", &key])?;
+        cut(&mut machines, "backup")?;
+
+        run(&paceline, &[&["cluster", "restore", &backup, "--key", &key, "--yes"][..], &host(&new)].concat())?;
+        cut(&mut machines, "restore")?;
+    }
+    Ok(())
 }
 
 /// Invites a remote node. Another host gets its name only while it is offline, and if the invitation has this name.

@@ -8,6 +8,7 @@ pub mod echo;
 pub mod fence;
 pub mod hosts;
 pub mod init;
+pub mod machines;
 pub mod observer;
 pub mod pacemaker;
 pub mod page;

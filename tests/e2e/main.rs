@@ -305,6 +305,11 @@ fn timed_tests() -> Vec<Test> {
         ("stacks: a virtual machine", Needs::Long(stacks::GUEST.files), || stacks::test(&stacks::GUEST)),
         ("stacks: NFS on LVM", Needs::Long(stacks::NFS.files), || stacks::test(&stacks::NFS)),
         ("stacks: PostgreSQL on DRBD", Needs::Long(stacks::DRBD.files), || stacks::test(&stacks::DRBD)),
+        (
+            "emulated machines: watchdogs, pauses, disks",
+            Needs::Long(nodes::machines::FILES),
+            nodes::machines::everything,
+        ),
         ("systemd: from Pacemaker to paceline and back", Needs::Long(takeover::FILES), takeover::there_and_back),
         ("Debian 13: logs of all nodes", Needs::Debian13(page::FILES), services::output::of_all_nodes),
         ("Debian 13: HAProxy", Needs::Debian13(stacks::HAPROXY.files), || stacks::test(&stacks::HAPROXY)),

@@ -8,6 +8,7 @@ pub mod daemon_restart;
 pub mod disk;
 pub mod failover;
 pub mod joining;
+pub mod machines;
 pub mod pause;
 pub mod reboot;
 pub mod recovery;

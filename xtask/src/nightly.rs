@@ -38,6 +38,8 @@ enum Part {
     Stacks,
     /// NFS and DRBD, on emulated machines
     Storage,
+    /// Watchdogs, pauses, full disks and power cuts, on emulated machines
+    Machines,
     /// Packages, migration and stacks on Debian 13
     #[value(name = "debian-13")]
     Debian13,
@@ -82,13 +84,14 @@ impl Part {
             }
             Part::Hosts => vec![e2e(&["[nightly]", "--skip=Debian 13", "--skip=an upgrade node by node"])],
             Part::Timed => vec![
-                e2e(&["[nightly, alone]", "--skip=Debian 13", "--skip=stacks:"]),
+                e2e(&["[nightly, alone]", "--skip=Debian 13", "--skip=stacks:", "--skip=emulated machines:"]),
                 // These run in CI too, but without their slow steps.
                 e2e(&["IPMI"]),
                 e2e(&["Redfish", "--skip=nightly"]),
             ],
             Part::Stacks => vec![e2e(&["[nightly, alone] stacks:", "--skip=NFS", "--skip=DRBD"])],
             Part::Storage => vec![e2e(&["stacks: NFS"]), e2e(&["stacks: PostgreSQL on DRBD"])],
+            Part::Machines => vec![e2e(&["emulated machines:", "--nocapture"])],
             Part::Debian13 => vec![e2e(&["Debian 13"])],
             Part::Dependencies => vec![line("deny check bans licenses sources"), line("deny check advisories")],
         }

@@ -4,7 +4,6 @@
 pub mod bench;
 mod catalog;
 mod cluster;
-mod machines;
 mod manager;
 mod scenario;
 mod shutdown;

@@ -1,7 +1,7 @@
 //! Stacks of the page: their clients, and the same resources for Pacemaker.
 
-use super::machines;
 use super::testbed::Platform;
+use crate::harness::machines;
 use crate::harness::systemd_host::NSPAWN;
 
 /// A stack of the page. Its shell commands use the addresses of the page.

@@ -7,9 +7,9 @@ use super::testbed::{Platform, Testbed};
 use crate::guides::documents;
 use crate::harness::debian_13;
 use crate::harness::hosts::SERVICE;
+use crate::harness::machines::repeat_check;
 use crate::harness::page::{HOME, Part, for_each_host, read_parts};
 use std::fs;
-use std::time::Instant;
 
 /// Makes the nodes known by name, without a name server, and creates the directories in `/run`.
 const PREPARE_HOST: &str = "set -e
@@ -20,20 +20,6 @@ systemd-tmpfiles --create --prefix=/run || true";
 /// Starts the web servers behind HAProxy. Without them, a new process replies only after its health checks have failed.
 const START_BACKENDS: &str = "ip address replace 10.0.0.11 dev lo && ip address replace 10.0.0.12 dev lo &&
 systemd-run -p StandardError=null -p Before=pacelined.service /usr/bin/python3 -m http.server --directory /srv 8080";
-
-/// Repeats a check until it succeeds, and returns its result.
-pub fn wait_for<T>(platform: Platform, name: &str, check: impl Fn() -> Result<T, String>) -> Result<T, String> {
-    let (began, timing) = (Instant::now(), platform.timing());
-    loop {
-        match check() {
-            Ok(result) => return Ok(result),
-            Err(error) if began.elapsed() > timing.wait => {
-                return Err(format!("waited {} s for {name}\n{error}", timing.wait.as_secs()));
-            }
-            Err(_) => std::thread::sleep(timing.poll),
-        }
-    }
-}
 
 /// Hosts with a cluster manager and a stack.
 pub struct Cluster {
@@ -119,7 +105,8 @@ impl Cluster {
     }
 
     pub fn wait_for<T>(&self, name: &str, check: impl Fn() -> Result<T, String>) -> Result<T, String> {
-        wait_for(self.stack.platform, name, check)
+        let timing = self.stack.platform.timing();
+        repeat_check(name, timing.wait, timing.poll, check)
     }
 
     pub fn wait_until_idle(&self) -> Result<(), String> {

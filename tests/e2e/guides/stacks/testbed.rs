@@ -1,10 +1,20 @@
 //! Hosts of a stack: containers with systemd, or emulated machines if the stack needs its own kernel.
 
-use super::machines::Machines;
 use crate::harness::hosts::{Hosts, NODES};
+use crate::harness::machines::{self, Machines, Model};
 use crate::harness::{pacemaker, page};
 use std::path::Path;
 use std::time::Duration;
+
+/// Machines for the stacks that need their own kernel. They are off after a reboot, and start no enabled service.
+static STORAGE_HOSTS: Model = Model {
+    name: "machines",
+    nodes: &["alpha", "beta"],
+    packages: "linux-image-cloud-amd64,resource-agents,pacemaker,pacemaker-cli-utils,corosync,lvm2,nfs-kernel-server,\
+               drbd-utils,postgresql-15",
+    boot_options: "systemd.unit=shell.service systemd.wants=rpcbind.service",
+    arguments: |_| &["-no-reboot"],
+};
 
 /// Kind of hosts.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -44,9 +54,9 @@ impl Platform {
                 operation: None,
             },
             Platform::Emulated => Timing {
-                wait: Duration::from_secs(300),
-                poll: Duration::from_secs(4),
-                request: Duration::from_secs(8),
+                wait: machines::TIME_LIMIT,
+                poll: machines::POLL_INTERVAL,
+                request: machines::CONNECT_TIMEOUT,
                 pause: Duration::from_secs(1),
                 undisturbed: Duration::from_secs(15),
                 token: Some(Duration::from_secs(8)),
@@ -62,7 +72,13 @@ impl Platform {
                 page::write_files(host, directory)?;
                 pacemaker::install_config(host)
             })?),
-            Platform::Emulated => Box::new(Machines::start()?),
+            Platform::Emulated => {
+                let machines = Machines::start(&STORAGE_HOSTS)?;
+                // With this script, `systemctl disable postgresql` takes a minute.
+                machines.shell_on_each("rm /etc/init.d/postgresql")?;
+                machines.shell_on_each("tar -C / -xf /dev/vdd && systemd-sysusers paceline.conf")?;
+                Box::new(machines)
+            }
         })
     }
 }
@@ -126,5 +142,35 @@ impl Testbed for Hosts {
 
     fn boot(&mut self, node: &'static str) -> Result<(), String> {
         Hosts::boot(self, node)
+    }
+}
+
+impl Testbed for Machines {
+    fn nodes(&self) -> &'static [&'static str] {
+        self.model.nodes
+    }
+
+    fn directory(&self) -> &Path {
+        Machines::directory(self)
+    }
+
+    fn client_network(&self) -> String {
+        self.network.clone()
+    }
+
+    fn shell(&self, node: &str, script: &str) -> Result<String, String> {
+        Machines::shell(self, node, script)
+    }
+
+    fn is_on(&self, node: &str) -> bool {
+        Machines::is_on(self, node)
+    }
+
+    fn cut_power(&self, node: &str) -> Result<(), String> {
+        Machines::cut_power(self, node)
+    }
+
+    fn boot(&mut self, node: &'static str) -> Result<(), String> {
+        Machines::boot(self, node)
     }
 }

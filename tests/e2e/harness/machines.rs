@@ -1,17 +1,18 @@
-//! Two emulated machines with Debian's kernel, for stacks that need device mapper, an NFS server or DRBD. They use
-//! software emulation, because many test hosts are virtual machines without a working KVM.
+//! Emulated machines with Debian's kernel, for tests that need a watchdog, a power cut of a real disk, device mapper,
+//! an NFS server or DRBD. They use software emulation, because many test hosts are virtual machines without a working
+//! KVM.
 //!
-//! Disks: `vda` is the system, both machines share `vdb`, `vdc` is empty, and `vdd` has the files of the package.
+//! Disks: `vda` is the system, all machines share `vdb`, `vdc` is empty, and `vdd` has the files of the package. `vde`
+//! has an archive with the package itself.
 
-use super::cluster::wait_for;
-use super::testbed::{Platform, Testbed};
-use crate::harness::page;
-use crate::harness::programs::{self, output, run};
+use super::page;
+use super::programs::{self, output, run};
 use nix::sched::{CloneFlags, setns};
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
+use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -22,21 +23,44 @@ pub const QEMU: &str = "/usr/bin/qemu-system-x86_64";
 pub const QEMU_IMG: &str = "/usr/bin/qemu-img";
 pub const MMDEBSTRAP: &str = "/usr/bin/mmdebstrap";
 
-const NODES: [&str; 2] = ["alpha", "beta"];
+/// Address of the switch, on which the tests can listen.
+pub const SWITCH: &str = "10.77.0.254";
+
+/// Time limit for a boot, a command or a recovery.
+pub const TIME_LIMIT: Duration = Duration::from_secs(300);
+
+/// Interval between two checks of a condition.
+pub const POLL_INTERVAL: Duration = Duration::from_secs(4);
+
+/// Timeout for a connection to a machine.
+pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(8);
+
+/// Kind of machines.
+pub struct Model {
+    /// Name of the directory of its image.
+    pub name: &'static str,
+    pub nodes: &'static [&'static str],
+    /// Debian packages, separated by commas. One must be a kernel.
+    pub packages: &'static str,
+    /// Further options of the kernel, which name the units to start.
+    pub boot_options: &'static str,
+    /// Returns further arguments of the emulator for a node.
+    pub arguments: fn(&str) -> &'static [&'static str],
+}
 
 /// Script that builds the system's disk.
-const IMAGE: &str = include_str!("image.sh");
+const IMAGE: &str = include_str!("machines.sh");
 
-/// Port of the shell on each machine (see `image.sh`), and of the power switch.
+/// Port of the shell on each machine (see `machines.sh`), and of the power switch.
 const PORT: u16 = 999;
 
 /// Creates the switch in the namespace `$0`, and the disks from the image in `$1` and the programs in `$2`. `$3` is
-/// xtask.
+/// xtask, and `$4` has the nodes.
 const CREATE: &str = r#"
 ip netns add $0
 ip -n $0 link add br0 up type bridge
 ip -n $0 address add 10.77.0.254/24 dev br0
-for node in alpha beta; do
+for node in $4; do
     ip -n $0 tuntap add dev $node mode tap
     ip -n $0 link set "$node" master br0 up
     qemu-img create -q -f qcow2 -F raw -b "$1/root.img" $node.qcow2
@@ -44,7 +68,8 @@ for node in alpha beta; do
 done
 truncate -s 200M shared.img
 "$3" package --programs "$2" --out package
-dpkg-deb --fsys-tarfile package/paceline_*.deb >package.tar"#;
+dpkg-deb --fsys-tarfile package/paceline_*.deb >package.tar
+tar -C package -cf archive.tar --transform="s/.*/paceline.deb/" $(cd package && echo paceline_*.deb)"#;
 
 /// Part of the fence agent that sends the name of a machine to the power switch.
 const POWER_AGENT: &str = r#"#!/bin/sh
@@ -71,10 +96,10 @@ impl Power {
     }
 
     /// Serves one request of the fence agent.
-    fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {
+    fn serve(&self, mut stream: &TcpStream, nodes: &[&str]) -> io::Result<()> {
         let mut node = String::new();
         BufReader::new(stream).read_line(&mut node)?;
-        if NODES.contains(&node.trim()) {
+        if nodes.contains(&node.trim()) {
             self.cut(node.trim())?;
             writeln!(stream, "off")?;
         }
@@ -82,31 +107,47 @@ impl Power {
     }
 }
 
-/// Two machines on a switch. The client uses the network namespace of the switch.
+/// Machines on a switch. The client uses the network namespace of the switch.
 pub struct Machines {
+    pub model: &'static Model,
     directory: TempDir,
     image: PathBuf,
-    network: String,
+    pub network: String,
     power: Power,
 }
 
-/// Builds the image, unless an earlier run did so with the same script. Returns its directory.
-fn build_image() -> Result<PathBuf, String> {
-    let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join("machines");
-    programs::build_once(&directory, IMAGE)?;
-    Ok(directory)
+/// Repeats a check until it succeeds, and returns its result.
+pub fn wait_for<T>(name: &str, check: impl Fn() -> Result<T, String>) -> Result<T, String> {
+    repeat_check(name, TIME_LIMIT, POLL_INTERVAL, check)
 }
 
-/// Returns the last number of a machine's addresses.
-fn number(node: &str) -> u8 {
-    if node == NODES[0] { 1 } else { 2 }
+/// Like [`wait_for`], with other times.
+pub fn repeat_check<T>(
+    name: &str,
+    limit: Duration,
+    pause: Duration,
+    check: impl Fn() -> Result<T, String>,
+) -> Result<T, String> {
+    let began = Instant::now();
+    loop {
+        match check() {
+            Ok(result) => return Ok(result),
+            Err(error) if began.elapsed() > limit => {
+                return Err(format!("waited {} s for {name}\n{error}", limit.as_secs()));
+            }
+            Err(_) => std::thread::sleep(pause),
+        }
+    }
 }
 
 impl Machines {
-    /// Boots both machines, and installs the package and the fence agent.
-    pub fn start() -> Result<Machines, String> {
-        let mut machines = Machines {
-            image: build_image()?,
+    /// Boots all machines, and installs the fence agent `fence_apc`, which controls their power.
+    pub fn start(model: &'static Model) -> Result<Machines, String> {
+        let image = Path::new(env!("CARGO_TARGET_TMPDIR")).join(model.name);
+        programs::build_once(&image, &format!("PACKAGES={}\n{IMAGE}", model.packages))?;
+        let machines = Machines {
+            model,
+            image,
             directory: TempDir::with_prefix("paceline-e2e-machines-").map_err(|error| error.to_string())?,
             network: format!("pl{}-machines", std::process::id() % 100_000),
             power: Power::default(),
@@ -116,30 +157,53 @@ impl Machines {
             .args(["-ec", CREATE, &machines.network])
             .arg(&machines.image)
             .arg(programs::directory())
-            .arg(programs::xtask());
+            .arg(programs::xtask())
+            .arg(model.nodes.join(" "));
         output(create.current_dir(machines.directory()))?;
 
-        let listener = machines.in_network(|| TcpListener::bind(("10.77.0.254", PORT)));
+        let listener = machines.in_network(|| TcpListener::bind((SWITCH, PORT)));
         let (listener, power) = (listener.map_err(|error| format!("power switch: {error}"))?, machines.power.clone());
         // Without a reply, the agent fails.
-        std::thread::spawn(move || listener.incoming().flatten().for_each(|stream| drop(power.serve(&stream))));
+        std::thread::spawn(move || {
+            listener.incoming().flatten().for_each(|stream| drop(power.serve(&stream, model.nodes)))
+        });
 
-        NODES.into_iter().try_for_each(|node| machines.boot(node))?;
-        for node in NODES {
+        model.nodes.iter().try_for_each(|node| machines.boot(node))?;
+        let strip = page::STRIP.replace("@DIRECTORY@", "/usr/local");
+        for node in model.nodes {
             let directories = format!("mkdir -p {} /usr/local/agents", page::HOME);
-            wait_for(Platform::Emulated, &format!("the start of {node}"), || machines.shell(node, &directories))?;
-            machines.write(node, "/usr/sbin/fence_apc", &page::STRIP.replace("@DIRECTORY@", "/usr/local"))?;
-            machines.write(node, "/usr/local/agents/fence_hosts", POWER_AGENT)?;
+            wait_for(&format!("the start of {node}"), || machines.shell(node, &directories))?;
+            machines.install(node, "/usr/sbin/fence_apc", &strip)?;
+            machines.install(node, "/usr/local/agents/fence_hosts", POWER_AGENT)?;
         }
-        machines.shell_on_each("chmod +x /usr/sbin/fence_apc /usr/local/agents/fence_hosts")?;
-        // With this script, `systemctl disable postgresql` takes a minute.
-        machines.shell_on_each("rm /etc/init.d/postgresql")?;
-        machines.shell_on_each("tar -C / -xf /dev/vdd && systemd-sysusers paceline.conf")?;
         Ok(machines)
     }
 
+    /// Writes a program on a machine.
+    pub fn install(&self, node: &str, path: &str, text: &str) -> Result<(), String> {
+        self.shell(node, &format!("cat >{path} <<'END_OF_FILE' && chmod +x {path}\n{}\nEND_OF_FILE", text.trim_end()))
+            .map(drop)
+    }
+
+    /// Returns the last number of a machine's addresses.
+    fn number(&self, node: &str) -> u8 {
+        (1..).zip(self.model.nodes).find(|(_, name)| **name == node).map_or(0, |(number, _)| number)
+    }
+
+    /// Pauses or resumes a machine. During a pause, its clocks and its watchdog stand still.
+    pub fn set_paused(&self, node: &str, is_paused: bool) -> Result<(), String> {
+        let send = || {
+            let mut monitor = UnixStream::connect(self.directory().join(format!("{node}.monitor")))?;
+            writeln!(monitor, "{}\ninfo status", if is_paused { "stop" } else { "cont" })?;
+            let reply =
+                BufReader::new(monitor).split(b'\n').map_while(Result::ok).find(|line| line.starts_with(b"VM status"));
+            reply.map(drop).ok_or(io::Error::from(ErrorKind::UnexpectedEof))
+        };
+        send().map_err(|error| format!("the monitor of {node}: {error}"))
+    }
+
     /// Opens a socket in the network namespace of the switch.
-    fn in_network<T: Send>(&self, open: impl FnOnce() -> io::Result<T> + Send) -> io::Result<T> {
+    pub fn in_network<T: Send>(&self, open: impl FnOnce() -> io::Result<T> + Send) -> io::Result<T> {
         let namespace = File::open(format!("/run/netns/{}", self.network))?;
         // The network namespace is that of this thread only.
         let enter = || setns(namespace, CloneFlags::CLONE_NEWNET).map_err(io::Error::from).and_then(|()| open());
@@ -148,37 +212,28 @@ impl Machines {
 
     /// Sends a script to the shell of a machine, and returns the reply.
     fn request(&self, node: &str, script: &str) -> io::Result<String> {
-        let timing = Platform::Emulated.timing();
-        let address = SocketAddr::from(([10, 77, 0, number(node)], PORT));
-        let mut stream = self.in_network(|| TcpStream::connect_timeout(&address, timing.request))?;
+        let address = SocketAddr::from(([10, 77, 0, self.number(node)], PORT));
+        let mut stream = self.in_network(|| TcpStream::connect_timeout(&address, CONNECT_TIMEOUT))?;
         stream.write_all(script.as_bytes())?;
         stream.shutdown(Shutdown::Write)?;
         // A machine that loses power does not close the connection.
         stream.set_read_timeout(Some(Duration::from_secs(1)))?;
         let (began, mut reply) = (Instant::now(), Vec::new());
         while let Err(error) = stream.read_to_end(&mut reply) {
-            if error.kind() != ErrorKind::WouldBlock || !self.is_on(node) || began.elapsed() > timing.wait {
+            if error.kind() != ErrorKind::WouldBlock || !self.is_on(node) || began.elapsed() > TIME_LIMIT {
                 return Err(error);
             }
         }
         Ok(String::from_utf8_lossy(&reply).into_owned())
     }
-}
 
-impl Testbed for Machines {
-    fn nodes(&self) -> &'static [&'static str] {
-        &NODES
-    }
-
-    fn directory(&self) -> &Path {
+    /// Returns a temporary directory on this host.
+    pub fn directory(&self) -> &Path {
         self.directory.path()
     }
 
-    fn client_network(&self) -> String {
-        self.network.clone()
-    }
-
-    fn shell(&self, node: &str, script: &str) -> Result<String, String> {
+    /// Runs a shell script on a machine, and returns its standard output.
+    pub fn shell(&self, node: &str, script: &str) -> Result<String, String> {
         let reply = self.request(node, script).map_err(|error| format!("{node}: {script}: {error}"))?;
         match reply.strip_prefix("0\n").and_then(|rest| rest.split_once('\0')) {
             Some((text, _errors)) => Ok(text.to_owned()),
@@ -186,44 +241,37 @@ impl Testbed for Machines {
         }
     }
 
-    fn is_on(&self, node: &str) -> bool {
+    pub fn is_on(&self, node: &str) -> bool {
         self.power.emulators().get_mut(node).is_some_and(|emulator| matches!(emulator.try_wait(), Ok(None)))
     }
 
-    fn cut_power(&self, node: &str) -> Result<(), String> {
+    pub fn cut_power(&self, node: &str) -> Result<(), String> {
         self.power.cut(node).map_err(|error| format!("cannot switch {node} off: {error}"))
     }
 
-    fn boot(&mut self, node: &'static str) -> Result<(), String> {
-        let number = number(node);
+    /// Restores a machine's power, without waiting for its start.
+    pub fn boot(&self, node: &'static str) -> Result<(), String> {
+        let (number, more) = (self.number(node), self.model.boot_options);
         // Writes that reached the emulator survive its end in the cache of this host, so it need not flush them.
         let disks = [
             format!("{node}.qcow2"),
             "shared.img,format=raw,file.locking=off".to_owned(),
             format!("{node}.img,format=raw"),
             "package.tar,format=raw,readonly=on".to_owned(),
+            "archive.tar,format=raw,readonly=on".to_owned(),
         ];
         // With random addresses, the emulator would translate the libraries again for each process. The next
         // options also save processor time.
         let options = format!(
             "root=/dev/vda rw quiet norandmaps mitigations=off init_on_alloc=0 audit=0 apparmor=0 \
-             cryptomgr.notests cgroup_disable=memory net.ifnames=0 systemd.unit=shell.service systemd.wants=rpcbind.service \
+             cryptomgr.notests cgroup_disable=memory net.ifnames=0 {more} \
              systemd.hostname={node} systemd.setenv=ADDRESS=10.77.0.{number}/24"
         );
         let emulator = Command::new("ip")
             .args(["netns", "exec", &self.network, "setpriv", "--pdeathsig=KILL", QEMU])
-            .args([
-                "-accel",
-                "tcg",
-                "-cpu",
-                "qemu64,-svm",
-                "-m",
-                "640",
-                "-nodefaults",
-                "-display",
-                "none",
-                "-no-reboot",
-            ])
+            .args(["-accel", "tcg", "-cpu", "qemu64,-svm", "-m", "640", "-nodefaults", "-display", "none"])
+            .args((self.model.arguments)(node))
+            .args(["-monitor", &format!("unix:{node}.monitor,server,nowait")])
             .args(["-device", "virtio-rng-pci", "-append", &options])
             .args(["-kernel".into(), self.image.join("vmlinuz"), "-initrd".into(), self.image.join("initrd.img")])
             .args(disks.iter().flat_map(|disk| ["-drive".to_owned(), format!("if=virtio,cache=unsafe,file={disk}")]))
@@ -239,7 +287,7 @@ impl Testbed for Machines {
 
 impl Drop for Machines {
     fn drop(&mut self) {
-        for node in NODES {
+        for node in self.model.nodes {
             let _ = self.power.cut(node);
         }
         let _ = run("ip", &["netns", "del", &self.network]);

@@ -1,9 +1,8 @@
 #!/bin/sh
 # Builds root.img, vmlinuz and initrd.img of the emulated machines in the working directory, from the Debian sources of
-# this host.
+# this host. PACKAGES has the kernel, and what the tests need.
 set -eu
-PACKAGES=linux-image-cloud-amd64,systemd-sysv,udev,dbus,kmod,iproute2,procps,psmisc,socat,e2fsprogs
-PACKAGES=$PACKAGES,resource-agents,pacemaker,pacemaker-cli-utils,corosync,lvm2,nfs-kernel-server,drbd-utils,postgresql-15
+PACKAGES=$PACKAGES,systemd-sysv,udev,dbus,kmod,iproute2,procps,psmisc,socat,e2fsprogs
 
 rm -rf root root.img
 apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' 'Origin: Debian' | grep ' bookworm' | sort -u |
@@ -11,14 +10,16 @@ apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' 'Origin: Debian'
         --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
         --essential-hook='mkdir -p "$1/etc/initramfs-tools/conf.d"' \
         --essential-hook='echo MODULES=list >"$1/etc/initramfs-tools/conf.d/small"' \
-        --essential-hook='printf "virtio_pci\nvirtio_blk\nvirtio_net\n" >"$1/etc/initramfs-tools/modules"' \
+        --essential-hook='printf "%s\n" virtio_pci virtio_blk virtio_net ext4 crc32c_generic \
+            >"$1/etc/initramfs-tools/modules"' \
         bookworm root -
 
-# The machines boot into this unit, so that no enabled service starts.
+# If a machine boots into this unit, no enabled service starts.
 cat >root/etc/systemd/system/shell.service <<'END'
 [Unit]
 Wants=dbus.service
 After=dbus.service
+Before=pacelined.service
 [Service]
 ExecStartPre=ip address add ${ADDRESS} dev eth0
 ExecStartPre=ip link set eth0 up

@@ -80,6 +80,20 @@ fn the_cluster_file_in_the_readme_is_valid_and_starts_its_services() {
 }
 
 #[test]
+fn the_devices_for_virtual_machines_are_valid() {
+    let readme = &files(&parts(include_str!("../../README.md")))["cluster.toml"];
+    let (nodes, _) = readme.split_once("[fencing.").unwrap();
+    assert!(config::parse(readme).config.unwrap().devices.values().all(|device| !device.needs_watchdog()));
+    let page = include_str!("../../docs/fencing/virtual-machines.md");
+    let blocks = page.split("```").filter_map(|block| block.strip_prefix("toml\n"));
+    let devices = Vec::from_iter(blocks.filter(|block| block.starts_with("[fencing.")));
+    assert!(devices.len() >= 5);
+    for device in devices {
+        assert_eq!(config::parse(&format!("{nodes}{device}")).problems, [], "{device}");
+    }
+}
+
+#[test]
 fn every_alert_rule_is_explained() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let rules = std::fs::read_to_string(root.join("packaging/prometheus/paceline.rules.yml")).unwrap();

@@ -401,6 +401,7 @@ impl Node {
                 self.agents.on_agent_changed(agent);
                 self.member.moved = true;
             }
+            Input::WatchdogChecked(check) => self.risks.on_watchdog_check(&mut self.member, check),
             Input::Images(images) => self.risks.on_images(&mut self.member, images),
             Input::HostProblems(problems) => self.risks.on_host_problems(&mut self.member, problems),
             Input::Addresses { local, missing } => {

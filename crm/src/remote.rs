@@ -126,6 +126,9 @@ pub struct ViewNotice {
     /// Timeout of this watchdog, if the CIB of the member shows it as armed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub armed: Option<Duration>,
+    /// Last check of this watchdog in the CIB of the member.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub watchdog_check: Option<api::WatchdogCheck>,
     /// Numbers of the reports of fence devices that the remote node is off.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub called_off: Vec<u64>,

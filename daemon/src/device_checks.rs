@@ -4,16 +4,17 @@
 use config::{Device, NodeId};
 use crm::host_check::HostNeeds;
 use fencing::{Description, agent, check, describe_wrong_state};
-use resource_agents_io::scan;
+use resource_agents_io::{scan, watchdog::WatchdogHost};
 use std::path::{Path, PathBuf};
 use std::thread;
 
 /// Maximum number of devices checked at the same time.
 const MAX_PARALLEL: usize = 16;
 
-/// Returns an error if the host of this node lacks a watchdog.
+/// Returns an error if the host of this node lacks a usable watchdog.
 pub fn check_watchdog(me: &NodeId, path: &Path) -> Option<String> {
-    (!path.exists() || path.is_dir()).then(|| format!("{me} has no watchdog {}", path.display()))
+    let why = WatchdogHost::read().find(path).err()?;
+    Some(format!("{me} has no watchdog {} that it can use: {why}", path.display()))
 }
 
 /// Checks that the devices can fence their nodes, and that this host has its watchdog. Returns the errors.

@@ -291,7 +291,8 @@ impl EventLoop {
             self.check_ring();
             let stalled = self.writes.check_write(Instant::now()).map(Input::from);
             let strained = self.node.is_pacing().then(|| self.host.run_queue.check()).flatten().map(Input::Strained);
-            for input in [strained, input, stalled, self.update_watchdog()].into_iter().flatten() {
+            let watchdog = self.update_watchdog().into_iter().flatten();
+            for input in [strained, input, stalled].into_iter().flatten().chain(watchdog) {
                 if let Some(end) = self.step(input)? {
                     return Ok(end);
                 }
@@ -441,14 +442,16 @@ impl EventLoop {
         }
     }
 
-    /// Arms or disarms the watchdog as configured. Returns an input for the node if the timeout promised to others
-    /// changed.
-    fn update_watchdog(&mut self) -> Option<Input> {
+    /// Arms or disarms the watchdog as configured. Returns inputs for the node if its state has changed.
+    fn update_watchdog(&mut self) -> Option<[Input; 2]> {
         let wanted = self.node.watchdog();
         self.disks.apply_slot(self.node.sbd_slot(), wanted.as_ref().map(|watchdog| watchdog.timeout));
         let able = self.node.is_quorate() && self.may_send_heartbeat(self.node.view().map(|view| &view.ring));
-        let news = self.host.watchdog.apply_config(wanted.as_ref(), able);
-        news.then(|| Input::Watchdog { armed: self.host.watchdog.promised_timeout() })
+        let driver = &mut self.host.watchdog;
+        let news = driver.apply_config(wanted.as_ref(), able);
+        news.then(|| {
+            [Input::Watchdog { armed: driver.promised_timeout() }, Input::WatchdogChecked(driver.check.clone())]
+        })
     }
 
     /// Returns `true` if the watchdog may get a heartbeat: no SBD disk has a request to stop this host, and the node

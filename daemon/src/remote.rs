@@ -166,11 +166,14 @@ impl RemoteDaemon {
     fn update_watchdog(&mut self) -> Result<Option<Stop>> {
         let has_lease = self.node.has_lease(Instant::now());
         let before = self.host.watchdog.armed().cloned();
-        self.host.watchdog.apply_config(self.node.watchdog(), has_lease);
+        let news = self.host.watchdog.apply_config(self.node.watchdog(), has_lease);
         if self.host.watchdog.is_heartbeat_due() && has_lease {
             self.host.watchdog.send_heartbeat();
         }
         let armed = self.host.watchdog.armed().cloned();
+        if news && let Some(end) = self.step(RemoteInput::WatchdogChecked(self.host.watchdog.check.clone()))? {
+            return Ok(Some(end));
+        }
         if armed == before { Ok(None) } else { self.step(RemoteInput::Watchdog(armed)) }
     }
 
@@ -234,7 +237,10 @@ impl RemoteDaemon {
             match effect {
                 RemoteEffect::Send(member, message) => self.send(&member, message),
                 RemoteEffect::CheckWatchdog(member, id, path) => {
-                    self.send(&member, FromRemote::WatchdogChecked(id, check_watchdog(self.node.name(), &path)));
+                    // The check runs programs, and the lease must not wait for them.
+                    let (me, sender) = (self.node.name().clone(), self.members.get(&member).cloned());
+                    let reply = move || sender?.send(FromRemote::WatchdogChecked(id, check_watchdog(&me, &path))).ok();
+                    drop(std::thread::Builder::new().spawn(reply));
                 }
                 RemoteEffect::Start(id, invocation) => self.host.invocations.start(id, invocation),
                 RemoteEffect::Log(output) => self.queries.write_output(output),

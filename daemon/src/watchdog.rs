@@ -4,11 +4,14 @@
 //! The device has a thread of its own, so that a device that hangs does not block the cluster. Without heartbeats, the
 //! device then resets the host.
 
+use api::WatchdogCheck;
 use fencing::watchdog::{Watchdog, WatchdogCommand, WatchdogKeeper};
-use resource_agents_io::watchdog::Device;
+use resource_agents_io::watchdog::{Device, WatchdogHost, is_virtual_machine};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
+use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 
@@ -17,6 +20,9 @@ const MAX_PERMISSION_AGE: Duration = Duration::from_secs(1);
 
 /// Timeout for disarming the device when the daemon ends.
 const DISARM_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Interval between checks of an armed device. A reload of systemd is enough to make it unreliable.
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Request to the watchdog thread.
 enum WatchdogRequest {
@@ -29,7 +35,9 @@ enum WatchdogRequest {
 /// Reply of the watchdog thread.
 enum WatchdogReply {
     Armed(Watchdog),
-    NotArmed(String),
+    NotArmed,
+    /// Result of a check, which also precedes the two replies above.
+    Checked(WatchdogCheck),
     Disarmed,
 }
 
@@ -51,21 +59,24 @@ pub struct WatchdogDriver {
     worker: Option<WatchdogThread>,
     /// Set while the thread arms the device.
     is_arming: bool,
+    /// Last check of the configured watchdog. An armed one with a problem is still fed, but no longer promised.
+    pub check: Option<WatchdogCheck>,
 }
 
 impl WatchdogDriver {
     /// Creates a driver without a watchdog. `news` is notified when [`WatchdogDriver::apply_config`] must be called.
     pub fn new(news: Arc<Notify>) -> WatchdogDriver {
-        WatchdogDriver { keeper: WatchdogKeeper::default(), news, worker: None, is_arming: false }
+        WatchdogDriver { keeper: WatchdogKeeper::default(), news, worker: None, is_arming: false, check: None }
     }
 
-    /// Arms this watchdog, or disarms one that is no longer configured. Returns `true` if the promised timeout changed.
-    /// `able` is `true` if the node may keep running and has quorum.
+    /// Arms this watchdog, or disarms one that is no longer configured. Returns `true` if the promised timeout or
+    /// the result of the check has changed. `able` is `true` if the node may keep running and has quorum.
     pub fn apply_config(&mut self, wanted: Option<&Watchdog>, able: bool) -> bool {
-        let (now, before) = (Instant::now(), self.keeper.promised_timeout());
+        let (now, before) = (Instant::now(), (self.promised_timeout(), self.check.clone()));
         while let Some(answer) = self.worker.as_ref().and_then(|worker| worker.answers.try_recv().ok()) {
             self.on_reply(now, answer);
         }
+        self.check.take_if(|_| wanted.is_none());
         match self.keeper.next_command(now, wanted, able) {
             Some(WatchdogCommand::Arm(watchdog)) if self.is_arming => {
                 tracing::error!("cannot arm the watchdog {}: it does not respond", watchdog.device.display());
@@ -77,12 +88,12 @@ impl WatchdogDriver {
             Some(WatchdogCommand::Disarm) => self.send_request(WatchdogRequest::Disarm),
             None => {}
         }
-        before != self.keeper.promised_timeout()
+        before != (self.promised_timeout(), self.check.clone())
     }
 
-    /// Returns the armed watchdog.
+    /// Returns the armed watchdog, unless its last check found a problem.
     pub fn armed(&self) -> Option<&Watchdog> {
-        self.keeper.armed()
+        self.keeper.armed().filter(|_| self.check.as_ref().is_none_or(|it| it.problem.is_none()))
     }
 
     /// Returns the timeout of the armed watchdog.
@@ -92,7 +103,7 @@ impl WatchdogDriver {
 
     /// Returns the timeout that the other nodes can rely on.
     pub fn promised_timeout(&self) -> Option<Duration> {
-        self.keeper.promised_timeout()
+        self.armed().and(self.keeper.promised_timeout())
     }
 
     /// Returns when to call [`WatchdogDriver::is_heartbeat_due`] or [`WatchdogDriver::apply_config`] again.
@@ -134,14 +145,9 @@ impl WatchdogDriver {
 
     fn on_reply(&mut self, now: Instant, answer: WatchdogReply) {
         match answer {
-            WatchdogReply::Armed(watchdog) => {
-                tracing::info!("the watchdog {} is armed and can reset this host", watchdog.device.display());
-                self.keeper.note_armed(now, watchdog);
-            }
-            WatchdogReply::NotArmed(why) => {
-                tracing::error!("cannot arm the watchdog {why}");
-                self.keeper.note_failed(now);
-            }
+            WatchdogReply::Armed(watchdog) => self.keeper.note_armed(now, watchdog),
+            WatchdogReply::NotArmed => self.keeper.note_failed(now),
+            WatchdogReply::Checked(check) => return self.check = Some(check),
             WatchdogReply::Disarmed => return,
         }
         self.is_arming = false;
@@ -175,24 +181,39 @@ fn start_thread(news: Arc<Notify>) -> std::io::Result<WatchdogThread> {
         let _ = answered.send(answer);
         news.notify_one();
     };
-    std::thread::Builder::new().name("watchdog".to_owned()).spawn(move || handle_requests(&given, &is_busy, answer))?;
+    thread::Builder::new().name("watchdog".to_owned()).spawn(move || handle_requests(&given, &is_busy, answer))?;
     Ok(worker)
 }
 
+/// Returns the reply for a check of the device with this name.
+fn checked(name: &Path, problem: Option<String>) -> WatchdogReply {
+    let problem = problem.map(|why| format!("the watchdog {} is not usable: {why}", name.display()));
+    // A plain file simulates a device in tests, which then play the hardware.
+    WatchdogReply::Checked(WatchdogCheck { is_virtual: !name.is_file() && is_virtual_machine(), problem })
+}
+
 /// Handles requests until the daemon ends. An armed device then stays armed.
-fn handle_requests(tasks: &Receiver<WatchdogRequest>, is_busy: &AtomicBool, answer: impl Fn(WatchdogReply)) {
+fn handle_requests(
+    tasks: &Receiver<WatchdogRequest>,
+    is_busy: &AtomicBool,
+    answer: impl Fn(WatchdogReply) + Clone + Send + 'static,
+) {
     // Without the permission, the thread keeps its normal priority.
     let _ = membership_io::set_nice(membership_io::HEARTBEAT_NICE);
     let mut device: Option<Device> = None;
+    let (mut due, mut checker) = (Instant::now(), None);
     for task in tasks {
         match task {
-            WatchdogRequest::Arm(watchdog) => answer(match Device::arm(&watchdog.device, watchdog.timeout) {
-                Ok(armed) => {
-                    device = Some(armed);
-                    WatchdogReply::Armed(watchdog)
+            WatchdogRequest::Arm(wanted) => {
+                let armed = WatchdogHost::read().find(&wanted.device).and_then(|it| Device::arm(&it, wanted.timeout));
+                match &armed {
+                    Ok(it) => tracing::info!("the watchdog {} is armed", it.path.display()),
+                    Err(why) => tracing::error!("cannot arm the watchdog {}: {why}", wanted.device.display()),
                 }
-                Err(why) => WatchdogReply::NotArmed(format!("{}: {why}", watchdog.device.display())),
-            }),
+                answer(checked(&wanted.device, armed.as_ref().err().cloned()));
+                answer(if armed.is_ok() { WatchdogReply::Armed(wanted) } else { WatchdogReply::NotArmed });
+                device = armed.ok();
+            }
             WatchdogRequest::Sign(allowed) => {
                 if let Some(device) = device.as_mut().filter(|_| allowed.elapsed() < MAX_PERMISSION_AGE)
                     && let Err(error) = device.send_heartbeat()
@@ -200,6 +221,13 @@ fn handle_requests(tasks: &Receiver<WatchdogRequest>, is_busy: &AtomicBool, answ
                     tracing::error!("cannot send a heartbeat to the watchdog: {error}");
                 }
                 is_busy.store(false, Ordering::Relaxed);
+                let is_due = due <= Instant::now() && checker.as_ref().is_none_or(JoinHandle::is_finished);
+                if let Some(device) = device.as_ref().filter(|_| is_due) {
+                    // Heartbeats must not wait for systemd.
+                    let (path, answer) = (device.path.clone(), answer.clone());
+                    let check = move || answer(checked(&path, WatchdogHost::read().problem(&path)));
+                    (due, checker) = (Instant::now() + CHECK_INTERVAL, thread::Builder::new().spawn(check).ok());
+                }
             }
             WatchdogRequest::Disarm => {
                 if let Some(Err(error)) = device.take().map(Device::disarm) {
@@ -216,12 +244,13 @@ mod tests {
     use super::*;
     use std::path::PathBuf;
 
-    /// Calls `apply_config` until something changes. A plain file replaces the device.
+    /// Calls `apply_config` until the promised timeout changes. A plain file replaces the device.
     fn until_changed(driver: &mut WatchdogDriver, wanted: Option<&Watchdog>) {
         let began = Instant::now();
-        while !driver.apply_config(wanted, true) {
+        let before = driver.promised_timeout();
+        while !driver.apply_config(wanted, true) || driver.promised_timeout() == before {
             assert!(began.elapsed() < Duration::from_secs(20), "nothing happens");
-            std::thread::yield_now();
+            thread::yield_now();
         }
     }
 
@@ -238,6 +267,24 @@ mod tests {
         driver.disarm();
         assert_eq!((driver.promised_timeout(), std::fs::read_to_string(&path).unwrap().as_str()), (None, "..V"));
         std::fs::remove_file(path).unwrap();
+    }
+
+    #[test]
+    fn an_armed_watchdog_that_fails_a_later_check_is_fed_but_not_promised() {
+        let path = std::env::temp_dir().join(format!("paceline-watchdog-later-{}", std::process::id()));
+        std::fs::write(&path, "").unwrap();
+        let watchdog = Watchdog { device: path.clone(), timeout: Duration::from_secs(5) };
+        let mut driver = WatchdogDriver::new(Arc::default());
+        until_changed(&mut driver, Some(&watchdog));
+        assert_eq!(driver.check, Some(WatchdogCheck::default()));
+        std::fs::remove_file(path).unwrap();
+        driver.send_heartbeat();
+        until_changed(&mut driver, Some(&watchdog));
+        assert_eq!((driver.promised_timeout(), driver.armed()), (None, None));
+        assert_eq!(driver.armed_timeout(), Some(watchdog.timeout));
+        assert!(driver.check.clone().unwrap().problem.unwrap().contains("it does not exist"));
+        driver.apply_config(None, true);
+        assert_eq!(driver.check, None);
     }
 
     #[test]

@@ -12,6 +12,7 @@ use config::{Address, AgentRef, Config, Service};
 use nix::ifaddrs::getifaddrs;
 use nix::sys::socket::SockaddrStorage;
 use resource_agents_io::NetworkManager;
+use resource_agents_io::watchdog::{Description, WatchdogHost};
 use screens::render::text::wrap;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -80,7 +81,7 @@ impl Check {
 /// Checks a host that does not belong to a cluster yet.
 pub(super) fn check_new_host(state: &Path, port: u16) -> Vec<Check> {
     let mut checks = check_host(state);
-    checks.extend([check_watchdog(Path::new("/sys/class/watchdog")), check_port(port)]);
+    checks.extend([check_watchdog(&WatchdogHost::read().list()), check_port(port)]);
     checks
 }
 
@@ -265,15 +266,12 @@ fn check_other_managers() -> Vec<Check> {
 }
 
 /// Checks the watchdogs without opening them, which would start them.
-fn check_watchdog(devices: &Path) -> Check {
-    let devices = fs::read_dir(devices).into_iter().flatten().flatten();
-    let active = |device: &Path| fs::read_to_string(device.join("state")).is_ok_and(|state| state.trim() == "active");
-    let mut used = devices.map(|device| device.path()).filter(|device| active(device));
-    let problem = used.next().map(|device| {
+fn check_watchdog(devices: &[Description]) -> Check {
+    let problem = devices.iter().find(|device| device.is_armed).map(|device| {
         format!(
             "another program uses {}, so the cluster cannot. Look for RuntimeWatchdogSec in /etc/systemd/system.conf, and \
              for the services sbd and watchdog",
-            Path::new("/dev").join(device.file_name().unwrap_or_default()).display()
+            device.path.display()
         )
     });
     Check::new("watchdog", "no other program uses the watchdog", problem)
@@ -349,15 +347,12 @@ mod tests {
 
     #[test]
     fn a_watchdog_that_is_in_use_is_a_problem() {
-        let devices = std::env::temp_dir().join(format!("paceline-watchdogs-{}", std::process::id()));
-        fs::create_dir_all(devices.join("watchdog0")).expect("a directory");
-        for (state, device) in [("inactive\n", None), ("active\n", Some("/dev/watchdog0"))] {
-            fs::write(devices.join("watchdog0/state"), state).expect("a file");
-            let problem = check_watchdog(&devices).problem;
-            assert_eq!(problem.is_some(), device.is_some());
-            assert!(device.is_none_or(|device| problem.is_some_and(|text| text.contains(device))));
-        }
-        fs::remove_dir_all(&devices).expect("it exists");
+        let problem = |is_armed| {
+            let path = "/dev/watchdog0".into();
+            check_watchdog(&[Description { path, identity: None, is_armed, has_nowayout: false }]).problem
+        };
+        assert_eq!(problem(false), None);
+        assert!(problem(true).is_some_and(|text| text.contains("/dev/watchdog0")));
     }
 
     #[test]

@@ -40,7 +40,7 @@ pub use host_report::{HostReport, REPORT_TIMEOUT};
 pub use job::{JobEnd, JobRun};
 pub use outdated_copy::OUTDATED_COPY;
 pub use override_edit::{MAX_MOVES, OverrideEdit, TicketEdit};
-pub use readiness::{DeviceAnswer, DeviceReadiness, Readiness};
+pub use readiness::{DeviceAnswer, DeviceReadiness, Readiness, WatchdogCheck};
 pub use reboot::{RebootStage, RebootTurn, Reboots};
 pub use refused_change::RefusedChange;
 pub use resource_list::ResourceList;

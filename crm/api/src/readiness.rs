@@ -52,6 +52,18 @@ pub struct DeviceReadiness {
     /// Reason why the device cannot fence this node now, as far as known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problem: Option<String>,
+    /// `true` if the device relies on the watchdog of the node. Its checks cannot show that this resets the host.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub uses_watchdog: bool,
     /// Replies of the device to the members that are online.
     pub answers: Vec<DeviceAnswer>,
+}
+
+/// Result of a node's check of its own watchdog.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WatchdogCheck {
+    /// `true` if the watchdog is inside a virtual machine: it does not count while the machine is paused.
+    pub is_virtual: bool,
+    /// Reason why other nodes must not rely on the watchdog, with the remedy.
+    pub problem: Option<String>,
 }

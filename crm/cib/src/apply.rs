@@ -410,13 +410,14 @@ impl Cib {
             CibChange::Armed { node, incarnation, timeout } => {
                 Ok(self.fencing_mut().record_watchdog(node, *incarnation, *timeout))
             }
-            CibChange::Risks { node, incarnation, risks, images, wall_ms } => {
+            CibChange::Risks { node, incarnation, risks, images, watchdog, wall_ms } => {
                 self.record_override_times(*wall_ms);
                 if self.online_incarnation(node) == Some(*incarnation)
                     && let Some(status) = self.status.nodes.get_mut(node)
                 {
                     status.risks.clone_from(risks);
                     status.images.clone_from(images);
+                    status.watchdog.clone_from(watchdog);
                 }
                 Ok(None)
             }

@@ -185,6 +185,9 @@ pub enum CibChange {
         /// Container images of the host.
         #[serde(default, skip_serializing_if = "FoundImages::is_empty")]
         images: FoundImages,
+        /// Last check of the watchdog, if the node needs one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        watchdog: Option<api::WatchdogCheck>,
         /// Wall clock of the node, milliseconds since 1970.
         wall_ms: u64,
     },

@@ -134,6 +134,9 @@ pub struct NodeStatus {
     /// Container images of the host, as reported by the node.
     #[serde(default, skip_serializing_if = "FoundImages::is_empty")]
     pub images: FoundImages,
+    /// Last check of the watchdog, as reported by the node.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub watchdog: Option<api::WatchdogCheck>,
     /// Nodes whose daemons a client of this node waits to restart. No job begins there.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub awaited_restarts: BTreeSet<NodeId>,

@@ -111,6 +111,8 @@ pub enum Input {
     HostProblems(Vec<HostProblem>),
     /// The container images of this host have changed.
     Images(FoundImages),
+    /// The check of the watchdog has a new result; `None` if the node needs no watchdog.
+    WatchdogChecked(Option<api::WatchdogCheck>),
     /// The connection to the arbiter was established (with its address) or failed (with the reason).
     ArbiterConnection(Result<String, String>),
     /// The addresses of this node were compared with those of its host. Sent on every change; initially none is

@@ -36,6 +36,8 @@ pub enum RemoteInput {
     KeyProblem(Option<String>),
     /// The container images of this host have changed.
     Images(FoundImages),
+    /// The check of the watchdog has a new result; `None` if the node needs no watchdog.
+    WatchdogChecked(Option<api::WatchdogCheck>),
     /// Last [`RemoteEffect::Secrets`] of the previous daemon.
     Secrets(SecretValues),
     /// Reply to [`RemoteEffect::Query`].

@@ -63,6 +63,8 @@ pub struct RemoteNode {
     watchdog: Option<Watchdog>,
     /// Watchdog that is armed. It stays so for a while after the members no longer require it.
     armed: Option<Watchdog>,
+    /// Last check of the watchdog.
+    check: Option<api::WatchdogCheck>,
     key_problem: Option<String>,
     image_names: ImageNames,
     images: FoundImages,
@@ -92,6 +94,7 @@ impl RemoteNode {
             waiting: Vec::new(),
             leave_by: None,
             watchdog: None,
+            check: None,
             armed: None,
             key_problem: None,
             image_names: ImageNames::new(),
@@ -126,6 +129,7 @@ impl RemoteNode {
             RemoteInput::Strained(time) => self.step_executor(now, resource_agents::Input::Strained(time)),
             RemoteInput::Addresses(own) => self.executor.protect_addresses(own),
             RemoteInput::Watchdog(armed) => self.armed = armed,
+            RemoteInput::WatchdogChecked(check) => self.check = check,
             RemoteInput::KeyProblem(problem) => self.key_problem = problem,
             RemoteInput::Images(images) => self.images = images,
             RemoteInput::Secrets(values) => {
@@ -232,6 +236,7 @@ impl RemoteNode {
         missing.extend(notice.reboot.as_ref().and_then(|step| self.reboot.follow(step, &mut self.effects)));
         let armed = self.lease_timeout().filter(|_| self.armed == notice.watchdog);
         missing.extend((notice.armed != armed).then_some(RemoteReport::Armed(armed)));
+        missing.extend((notice.watchdog_check != self.check).then(|| RemoteReport::Watchdog(self.check.clone())));
         missing.extend(notice.called_off.iter().copied().map(RemoteReport::Running));
         if notice.has_key_problem != self.key_problem.is_some() {
             missing.push(RemoteReport::KeyProblem(self.key_problem.clone()));

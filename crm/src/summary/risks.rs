@@ -8,9 +8,10 @@ use api::join_names;
 use api::risk::{Risk, RiskKind};
 use api::summary::{OverrideSummary, quorum_warning};
 use cib::{Activity, Cib, History, NodeState};
-use config::{NodeId, OnFail, OperationName, ResourceId, format_duration};
+use config::{Device, NodeId, OnFail, OperationName, ResourceId, format_duration};
 use membership::Quorum;
 use resource_agents::Outcome;
+use resource_agents::metadata::parse_bool;
 use std::collections::BTreeSet;
 
 /// Returns all risks of the cluster. `own` are those of this host, which the CIB may not have yet.
@@ -311,6 +312,20 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             risks.push(Risk::new(RiskKind::Fencing, guest, text));
         }
     }
+    let is_accepted = |it: &&Device| it.parameter(&["accept_pause_risk"]).and_then(parse_bool) == Some(true);
+    for device in cib.config.devices.values().filter(|it| it.enabled && !is_accepted(it)) {
+        let nodes = join_names(device.plugs.keys().filter(|node| cib.fencing().trusts_virtual_watchdog(node, device)));
+        if !nodes.is_empty() {
+            let text = format!(
+                "a watchdog cannot fence a paused virtual machine, so services of {nodes} can run twice. Fence through \
+                 the hypervisor first, with fence_virsh, fence_pve, fence_vmware_rest, fence_aws, fence_azure_arm or \
+                 fence_gce (docs/fencing/virtual-machines.md). To accept this risk, set accept_pause_risk = true in \
+                 `params` of [fencing.{}]",
+                device.name
+            );
+            risks.push(Risk::new(RiskKind::Fencing, format!("pause with {}", device.name), text));
+        }
+    }
     for report in cib.fencing().wrong_reports() {
         let (devices, node) = (report.device_names(), &report.target);
         let text = format!(
@@ -337,6 +352,9 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             let text = format!("{node} cannot be fenced now: {missing}; see");
             risks.push(Risk::new(RiskKind::Fencing, node, text).with_remedy("paceline fencing status"));
             continue;
+        }
+        if let Some(why) = cib.status.nodes.get(node).and_then(|it| it.watchdog.as_ref()?.problem.as_ref()) {
+            risks.push(Risk::new(RiskKind::Fencing, node, format!("no service starts on {node}: {why}")));
         }
         for device in cib.status.fencing.failed_calls.iter().filter(|it| it.target == *node).map(|it| &it.device) {
             let text =

@@ -27,7 +27,8 @@ const METADATA: &str = r#"<?xml version="1.0" ?>
   <longdesc>Each node reads its slot on one to three shared disks, and resets itself when it finds a reset message there. A node that can neither read enough disks nor belongs to a quorate partition is reset by its watchdog. Prepare the disks with `paceline fencing disk create`, or use disks of sbd unchanged.</longdesc>
   <parameters>
     <parameter name="devices" required="1"><content type="string"/><shortdesc lang="en">One to three shared disks, separated by commas</shortdesc></parameter>
-    <parameter name="watchdog"><content type="string" default="/dev/watchdog"/><shortdesc lang="en">Watchdog device on each node</shortdesc></parameter>
+    <parameter name="watchdog"><content type="string" default="/dev/watchdog"/><shortdesc lang="en">Watchdog device on each node, or "softdog", which the daemon loads</shortdesc></parameter>
+    <parameter name="accept_pause_risk"><content type="boolean" default="0"/><shortdesc lang="en">Accepts that services can run twice if a node is a virtual machine and is paused</shortdesc></parameter>
     <parameter name="timeout"><content type="second" default="5"/><shortdesc lang="en">Timeout after which the watchdog resets the node; at least 5 seconds</shortdesc></parameter>
     <parameter name="sbd_daemon"><content type="boolean" default="0"/><shortdesc lang="en">Set this if the nodes run the daemon of sbd and not pacelined. They count as off after the msgwait time stored on the disks, and the cluster cannot check that they read their slots</shortdesc></parameter>"#;
 

@@ -17,7 +17,8 @@ const METADATA: &str = r#"<?xml version="1.0" ?>
 <resource-agent name="watchdog" shortdesc="Nodes that reset themselves">
   <longdesc>A node that loses contact with the others, or whose daemon hangs, is reset by its watchdog. The others wait for twice the timeout of the watchdog, and then consider the node off.</longdesc>
   <parameters>
-    <parameter name="device"><content type="string" default="/dev/watchdog"/><shortdesc lang="en">Watchdog device on each node</shortdesc></parameter>
+    <parameter name="device"><content type="string" default="/dev/watchdog"/><shortdesc lang="en">Watchdog device on each node, or "softdog", which the daemon loads</shortdesc></parameter>
+    <parameter name="accept_pause_risk"><content type="boolean" default="0"/><shortdesc lang="en">Accepts that services can run twice if a node is a virtual machine and is paused</shortdesc></parameter>
     <parameter name="timeout"><content type="second" default="5"/><shortdesc lang="en">Timeout after which the watchdog resets the node; at least 5 seconds</shortdesc></parameter>"#;
 
 pub(super) fn run_action(given: &BTreeMap<String, &str>) -> Result<AgentResult, String> {

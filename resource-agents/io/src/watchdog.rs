@@ -1,8 +1,12 @@
 //! Watchdog device of the kernel (`linux/watchdog.h`). Opening the device arms it.
 
+mod host;
+
+pub use host::{Description, WatchdogHost, is_virtual_machine};
+
 use nix::errno::Errno;
 use std::ffi::c_int;
-use std::fs::{self, File, OpenOptions};
+use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::os::fd::AsRawFd;
 use std::path::{Path, PathBuf};
@@ -10,9 +14,6 @@ use std::time::Duration;
 
 /// Data written to a device before it is closed, so that it does not reset the host.
 const DISARM: &[u8] = b"V";
-
-/// Directory in which the kernel describes its watchdogs.
-const SYSFS_CLASS: &str = "/sys/class/watchdog";
 
 /// Device option: the device stays armed if it is closed without [`DISARM`].
 const MAGIC_CLOSE: u32 = 0x0100;
@@ -52,28 +53,24 @@ mod kernel {
 /// Armed watchdog.
 #[derive(Debug)]
 pub struct Device {
+    /// Path of the device.
+    pub path: PathBuf,
     file: File,
 }
 
 impl Device {
-    /// Opens the device and sets its timeout.
+    /// Opens a device that [`WatchdogHost::find`] has returned, and sets its timeout.
     ///
     /// # Errors
     /// Fails if other nodes could not rely on the device. It is then disarmed again, if possible.
     pub fn arm(path: &Path, timeout: Duration) -> Result<Device, String> {
-        // Checked first, because opening the device would arm it.
-        if has_nowayout(path, Path::new(SYSFS_CLASS)) {
-            return Err("it cannot be disarmed, and would reset this host when the daemon stops and in maintenance \
-             mode: load its kernel module with nowayout=0"
-                .to_owned());
-        }
         let file = OpenOptions::new().write(true).open(path).map_err(|error| match error.raw_os_error() {
-            Some(code) if code == Errno::EBUSY as i32 => "another program uses it, such as sbd or systemd \
-                 (RuntimeWatchdogSec=): stop that program, or configure another watchdog"
-                .to_owned(),
+            Some(code) if code == Errno::EBUSY as i32 => {
+                "another program uses it, such as sbd: stop that program, or configure another watchdog".to_owned()
+            }
             _ => format!("it cannot be opened: {error}"),
         })?;
-        let mut device = Device { file };
+        let mut device = Device { path: path.to_owned(), file };
         match device.set_timeout(timeout) {
             Ok(()) => {
                 device.send_heartbeat().map_err(|error| format!("it does not accept a heartbeat: {error}"))?;
@@ -128,67 +125,5 @@ impl Device {
     /// Fails if the device stays armed.
     pub fn disarm(mut self) -> io::Result<()> {
         self.file.write_all(DISARM)
-    }
-}
-
-/// Watchdog of this host, as the kernel describes it.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Description {
-    /// Path of the device.
-    pub path: PathBuf,
-    /// Name that its driver reports; `None` if the kernel does not show it.
-    pub identity: Option<String>,
-    /// `true` if a program has armed it.
-    pub is_armed: bool,
-    /// `true` if the kernel never disarms it.
-    pub has_nowayout: bool,
-}
-
-/// Returns the watchdogs of this host. It opens none of them.
-#[must_use]
-pub fn list() -> Vec<Description> {
-    let describe = |entry: fs::DirEntry| {
-        let read = |name: &str| fs::read_to_string(entry.path().join(name)).ok().map(|text| text.trim().to_owned());
-        let path = Path::new("/dev").join(entry.file_name());
-        let has_nowayout = has_nowayout(&path, Path::new(SYSFS_CLASS));
-        Description {
-            path,
-            identity: read("identity"),
-            is_armed: read("state").as_deref() == Some("active"),
-            has_nowayout,
-        }
-    };
-    let mut found: Vec<Description> = fs::read_dir(SYSFS_CLASS).into_iter().flatten().flatten().map(describe).collect();
-    found.sort();
-    found
-}
-
-/// Returns `true` if the kernel never disarms the device (`nowayout` of its module).
-fn has_nowayout(device: &Path, class: &Path) -> bool {
-    let device = device.canonicalize().unwrap_or_else(|_| device.to_owned());
-    let name = match device.file_name().and_then(|name| name.to_str()) {
-        // The first device has two names.
-        Some("watchdog") => "watchdog0",
-        Some(name) => name,
-        None => return false,
-    };
-    fs::read_to_string(class.join(name).join("nowayout")).is_ok_and(|text| text.trim() == "1")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_device_that_the_kernel_never_disarms_is_known_by_both_names() {
-        let class = std::env::temp_dir().join(format!("paceline-nowayout-{}", std::process::id()));
-        for (name, nowayout) in [("watchdog0", "1\n"), ("watchdog1", "0\n")] {
-            fs::create_dir_all(class.join(name)).unwrap();
-            fs::write(class.join(name).join("nowayout"), nowayout).unwrap();
-        }
-        let endless = ["/dev/watchdog", "/dev/watchdog0", "/dev/watchdog1", "/dev/watchdog2"]
-            .map(|device| has_nowayout(Path::new(device), &class));
-        fs::remove_dir_all(&class).unwrap();
-        assert_eq!(endless, [true, true, false, false]);
     }
 }

@@ -72,6 +72,7 @@ pub fn wrong_wiring() -> Result<(), String> {
         apply_by_api(sandbox, &file, false, "beta has no watchdog /dev/none")?;
         apply_by_api(sandbox, &file, true, "\"changed\":true")?;
         expect(sandbox, "paceline wait; paceline status", 0, "new started alpha")?;
+        wait_for(sandbox, "no service starts on beta: the watchdog /dev/none is not usable: it does not exist")?;
         sandbox.check_single_instances()
     })
 }
@@ -131,6 +132,7 @@ pub fn remote_node() -> Result<(), String> {
         let dog = "\n[fencing.dog]\nagent = \"watchdog\"\nnodes = [\"web1\"]\nparams = { device = \"/dev/none\" }\n";
         let file = sandbox.paceline("alpha", &["config", "show"])? + dog;
         apply_by_api(sandbox, &file, false, "web1 has no watchdog /dev/none")?;
-        apply_by_api(sandbox, &file.replace("/dev/none", "/dev/null"), false, "\"changed\":true")
+        apply_by_api(sandbox, &file.replace("/dev/none", "/dev/null"), false, "\"changed\":true")?;
+        wait_for(sandbox, "no service starts on web1: the watchdog /dev/null is not usable: its timeout cannot be set")
     })
 }

@@ -146,6 +146,11 @@ pub fn everything() -> Result<(), String> {
         std::thread::sleep(POLL_INTERVAL);
     }
 
+    let status = hosts.paceline("alpha", &["fencing", "status"])?;
+    if status.contains("works") || !status.contains("armed, reset not checked") {
+        return Err(format!("a check claims that a watchdog resets its host\n{status}"));
+    }
+
     let cable = |hosts: &Hosts, state: &str| {
         let (switch, cable) = (hosts.network_of("sw"), hosts.network_of("gamma"));
         run("ip", &["-n", &switch, "link", "set", &cable, state]).map(drop)

@@ -62,6 +62,7 @@ fn fencing(Moment { summary, clock, .. }: &Moment<'_>, nodes: &[Readiness], hist
         let last = it.answers.iter().max_by_key(|it| (it.check.result.is_err(), it.wall_ms));
         let state = match (last.map(|it| &it.check.result), &it.problem) {
             (Some(Err(why)), _) | (_, Some(why)) => Label::new(Mark::Bad, "fails").with_note(why),
+            (Some(Ok(())), _) if it.uses_watchdog => Label::new(Mark::Plain, "armed").with_note("reset not checked"),
             (Some(Ok(())), _) => Label::new(Mark::Done, "works"),
             (None, None) => Label::new(Mark::Off, "not checked"),
         };

@@ -22,13 +22,14 @@ pub fn format_readiness(nodes: &[Readiness], clock: &Clock, paint: Paint) -> Str
         out.extend(on_failure.as_ref().map(|why| wrap("  not switched on: ", why)));
         out.extend(armed.map(|timeout| format!("  watchdog: armed, {}\n", format_span(timeout))));
         for (number, level) in levels.iter().enumerate() {
-            for DeviceReadiness { device, problem, answers } in level {
+            for DeviceReadiness { device, problem, uses_watchdog, answers } in level {
                 out += &format!("  level {}: {device}\n", number + 1);
                 let is_shown = answers.iter().any(|answer| answer.check.result.is_err());
                 out.extend(problem.as_ref().filter(|_| !is_shown).map(|why| wrap("    problem: ", why)));
                 for DeviceAnswer { check, wall_ms, .. } in answers {
                     let when = format!("{} in {}", clock.ago(*wall_ms), format_span(check.elapsed));
                     let words = match &check.result {
+                        Ok(()) if *uses_watchdog => format!("armed, reset not checked ({when})"),
                         Ok(()) => format!("{} ({when})", paint.text(Style::Good, "works")),
                         Err(why) => format!("{} ({when}): {why}", paint.text(Style::Bad, "fails")),
                     };

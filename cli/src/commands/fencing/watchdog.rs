@@ -6,7 +6,7 @@ use crate::commands::run_options::{RunOptions, always_waits};
 use client::Failure;
 use fencing::watchdog::time_until_off;
 use nix::unistd::{AccessFlags, access};
-use resource_agents_io::watchdog::{self, Description, Device};
+use resource_agents_io::watchdog::{Description, Device, WatchdogHost};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -24,7 +24,7 @@ pub(crate) enum WatchdogCommand {
     /// For a watchdog that the cluster uses already, run `paceline fencing test NODE`.
     #[command(mut_args(always_waits))]
     Test {
-        /// Watchdog to test
+        /// Watchdog to test: a path, or `softdog`
         #[arg(default_value = "/dev/watchdog")]
         device: PathBuf,
         /// Timeout of the watchdog, in seconds
@@ -45,18 +45,19 @@ pub(super) fn run(command: WatchdogCommand, context: &Context<'_>) -> Result<(),
 }
 
 fn list(json: bool, context: &Context<'_>) -> Result<(), Failure> {
-    let found = watchdog::list();
+    let host = WatchdogHost::read();
+    let found = host.list();
     if json {
-        let value = |it: &Description| json!({ "path": it.path, "driver": it.identity, "armed": it.is_armed, "nowayout": it.has_nowayout });
+        let value = |it: &Description| json!({ "path": it.path, "driver": it.identity, "armed": it.is_armed, "nowayout": it.has_nowayout, "problem": host.problem(&it.path) });
         context.output.json(&Value::from_iter(found.iter().map(value)));
         return Ok(());
     }
     if found.is_empty() {
-        context.output.line("this host has no watchdog; load the module of its hardware, or run: modprobe softdog");
+        context.output.line(r#"this host has no watchdog; load the module of its hardware, or use device = "softdog""#);
     }
-    for Description { path, identity, is_armed, has_nowayout } in found {
+    for Description { path, identity, is_armed, .. } in found {
         let armed = if is_armed { "; armed" } else { "" };
-        let problem = if has_nowayout { "; not usable: load its module with nowayout=0" } else { "" };
+        let problem = host.problem(&path).map(|why| format!("; not usable: {why}")).unwrap_or_default();
         let identity = identity.as_deref().unwrap_or("unknown driver");
         context.output.line(&format!("{}  {identity}{armed}{problem}", path.display()));
     }
@@ -66,6 +67,10 @@ fn list(json: bool, context: &Context<'_>) -> Result<(), Failure> {
 /// Arms a watchdog and sends no heartbeat. Returns only if the test has failed.
 fn test(path: &Path, timeout: Duration, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
     let name = path.display().to_string();
+    let refuse =
+        |why| Failure::refused(format!("cannot arm {name}")).because(why).hint("see: paceline fencing watchdog list");
+    let host = WatchdogHost::read();
+    let path = &host.find(path).map_err(refuse)?;
     // A heartbeat would overwrite the first byte of a file.
     if path.metadata().is_ok_and(|file| file.len() > 0) {
         return Err(Failure::refused(format!("{name} is no watchdog")).hint("see: paceline fencing watchdog list"));
@@ -73,7 +78,7 @@ fn test(path: &Path, timeout: Duration, how: RunOptions, context: &Context<'_>) 
     if how.dry_run {
         // Opening a watchdog would arm it.
         access(path, AccessFlags::W_OK).map_err(|error| Failure::cannot("arm", path, error))?;
-        if watchdog::list().iter().any(|it| it.path == path && it.is_armed) {
+        if host.list().iter().any(|it| it.path == *path && it.is_armed) {
             return Err(Failure::cannot("arm", path, "it is armed already"));
         }
         return context.end_dry_run(&format!("let {name} reset this host after {} s", timeout.as_secs()));
@@ -88,9 +93,7 @@ fn test(path: &Path, timeout: Duration, how: RunOptions, context: &Context<'_>) 
         )?;
     }
     nix::unistd::sync();
-    let device = Device::arm(path, timeout).map_err(|why| {
-        Failure::refused(format!("cannot arm {name}")).because(why).hint("see: paceline fencing watchdog list")
-    })?;
+    let device = Device::arm(path, timeout).map_err(refuse)?;
     context.output.line(&format!("{name} is armed, and must reset this host in {} s", timeout.as_secs()));
     let limit = time_until_off(timeout);
     std::thread::sleep(limit);

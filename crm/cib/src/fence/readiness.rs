@@ -2,7 +2,7 @@
 //! checks, attempts and wrong reports.
 
 use crate::{ChangeNews, Cib, Fencing, FencingMut, FencingStatus, Generation, NodeState, ViewContext};
-use api::{DeviceAnswer, DeviceReadiness, Readiness};
+use api::{DeviceAnswer, DeviceReadiness, Readiness, WatchdogCheck};
 use config::{Config, Confirm, Device, DeviceId, Level, NodeId};
 use fencing::{DeviceCheck, FencingAttempt, sbd, watchdog};
 use membership::Incarnation;
@@ -33,6 +33,7 @@ impl<'c> Fencing<'c> {
             let device = |device: &DeviceId| DeviceReadiness {
                 device: device.clone(),
                 problem: self.device_problem(node, device),
+                uses_watchdog: self.cluster.config.devices.get(device).is_some_and(Device::needs_watchdog),
                 answers: self.device_answers(node, device).cloned().collect(),
             };
             Readiness {
@@ -90,6 +91,25 @@ impl<'c> Fencing<'c> {
                 first.check.result.clone().err()
             },
         )
+    }
+
+    /// Returns the last check of its watchdog that an online node has reported.
+    fn watchdog_check(self, node: &NodeId) -> Option<&'c WatchdogCheck> {
+        self.cluster.nodes.online_incarnation(node).and(self.cluster.nodes.get(node)?.watchdog.as_ref())
+    }
+
+    /// Returns `true` if this device would confirm a paused virtual machine as off: it relies on the watchdog inside,
+    /// and no device outside must confirm before it, or in the same level.
+    pub fn trusts_virtual_watchdog(self, node: &NodeId, device: &Device) -> bool {
+        let config = self.cluster.config;
+        // These agents switch nothing off.
+        let is_passive = |it: &Device| it.agent == "fence_kdump" || it.agent.starts_with("fence_heuristics_");
+        let is_outside = |it: &Device| it.enabled && !it.needs_watchdog() && !is_passive(it);
+        let has_outside = |level: &Level| level.devices.iter().filter_map(|it| config.devices.get(it)).any(is_outside);
+        let has_device = |level: &Level| device.needs_watchdog() && level.devices.contains(&device.name);
+        let first = config.levels.get(node).into_iter().flatten().find(|it| has_outside(it) || has_device(it));
+        first.is_some_and(|it| has_device(it) && (it.confirm == Confirm::Any || !has_outside(it)))
+            && self.watchdog_check(node).is_some_and(|it| it.is_virtual)
     }
 
     /// Returns the first level with a device that has failed to fence the running node.
@@ -152,7 +172,8 @@ impl<'c> Fencing<'c> {
         };
         let hint = format!("; if {node} is off, run: paceline fencing confirm {node}");
         let hint = if self.cluster.nodes.online_incarnation(node).is_some() { "" } else { &hint };
-        Some(format!("the watchdog of {node} {why}{hint}"))
+        let reported = self.watchdog_check(node).and_then(|it| it.problem.clone());
+        reported.or_else(|| Some(format!("the watchdog of {node} {why}{hint}")))
     }
 
     /// Returns `true` if an online node must arm a watchdog, and has not. Nothing may start there.

@@ -20,6 +20,7 @@ use crate::{
     OperationRecord, Status, ViewContext, Votes,
 };
 use api::JobEnd;
+use api::WatchdogCheck;
 use api::image::{FoundImages, limit_images};
 use api::risk::Risk;
 use config::{JobId, NodeId, OperationName, ResourceId};
@@ -140,6 +141,8 @@ pub enum RemoteReport {
     KeyProblem(Option<String>),
     /// Container images of the host.
     Images(FoundImages),
+    /// Last check of the watchdog, if the node needs one.
+    Watchdog(Option<WatchdogCheck>),
     /// Entry of the inventory: a service that may run, and the definition that started it unless that is too large.
     Service(ResourceId, Option<Box<Definition>>),
     /// End of the inventory for this term. The members of a later one may have lost its first entries.
@@ -165,7 +168,9 @@ impl RemoteReport {
                 end.wall_ms = MAX_WALL_MS.min(end.wall_ms);
             }
             RemoteReport::Images(images) => limit_images(images),
-            RemoteReport::Reboot { result: Err(problem), .. } | RemoteReport::KeyProblem(Some(problem)) => {
+            RemoteReport::Reboot { result: Err(problem), .. }
+            | RemoteReport::KeyProblem(Some(problem))
+            | RemoteReport::Watchdog(Some(WatchdogCheck { problem: Some(problem), .. })) => {
                 *problem = single_line(problem)
             }
             RemoteReport::Dropped(_)
@@ -173,6 +178,7 @@ impl RemoteReport {
             | RemoteReport::Armed(_)
             | RemoteReport::Running(_)
             | RemoteReport::KeyProblem(None)
+            | RemoteReport::Watchdog(_)
             | RemoteReport::Service(..)
             | RemoteReport::Listed(_)
             | RemoteReport::Reboot { .. } => {}
@@ -190,6 +196,7 @@ impl RemoteReport {
             | RemoteReport::JobEnded { .. }
             | RemoteReport::KeyProblem(_)
             | RemoteReport::Images(_)
+            | RemoteReport::Watchdog(_)
             | RemoteReport::Service(..)
             | RemoteReport::Listed(_)
             | RemoteReport::Reboot { .. } => false,
@@ -400,6 +407,10 @@ impl Cib {
             RemoteReport::Running(number) => self.disprove_report(node, *number, context),
             RemoteReport::Images(images) => {
                 self.status.nodes.get_mut(node)?.images.clone_from(images);
+                Some(news)
+            }
+            RemoteReport::Watchdog(check) => {
+                self.status.nodes.get_mut(node)?.watchdog.clone_from(check);
                 Some(news)
             }
             RemoteReport::KeyProblem(problem) => {

@@ -473,6 +473,7 @@ impl RemoteNodes {
             let mut notice =
                 ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
             notice.keeps_watchdog = keeps_watchdog;
+            notice.watchdog_check = status.and_then(|status| status.watchdog.clone());
             notice.images = status.map(|status| status.images.clone()).unwrap_or_default();
             notice.needs_inventory =
                 cib.durable.inventory_due.contains(node) && cib.cluster().unknown_services(node).next().is_none();

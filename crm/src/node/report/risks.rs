@@ -34,6 +34,8 @@ pub(crate) struct Risks {
     host: Vec<HostProblem>,
     /// Container images of this host.
     images: FoundImages,
+    /// Last check of the watchdog.
+    watchdog: Option<api::WatchdogCheck>,
     /// Reason why the arbiter cannot be reached.
     arbiter: Option<String>,
     /// Version that could not be written to the disk, and the cause.
@@ -115,6 +117,11 @@ impl Risks {
     pub(crate) fn on_images(&mut self, member: &mut Member, images: FoundImages) {
         (self.images, self.reported) = (images, None);
         member.moved = true;
+    }
+
+    /// Handles a new result for the watchdog, which is part of the next report.
+    pub(crate) fn on_watchdog_check(&mut self, member: &mut Member, check: Option<api::WatchdogCheck>) {
+        (self.watchdog, self.reported, member.moved) = (check, None, true);
     }
 
     /// Returns the risks of this host. `stall` is the reason why it cannot leave the cluster.
@@ -211,8 +218,8 @@ impl Risks {
         self.reported = Some((view, adjustment));
         self.sent = Some((view, own.clone()));
         let (node, incarnation) = (member.me.clone(), member.controller.incarnation());
-        let (images, wall_ms) = (self.images.clone(), now.wall_ms);
-        member.controller.submit_change(CibChange::Risks { node, incarnation, risks: own, images, wall_ms });
+        let (images, watchdog, wall_ms) = (self.images.clone(), self.watchdog.clone(), now.wall_ms);
+        member.controller.submit_change(CibChange::Risks { node, incarnation, risks: own, images, watchdog, wall_ms });
     }
 
     /// Records an event for each risk that appeared or ended, and notifies alert programs if this node is the DC.

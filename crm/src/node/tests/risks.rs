@@ -3,10 +3,11 @@
 use super::THREE;
 use super::cluster::{Cluster, file, node, node_mode, resource, service};
 use crate::node::Input;
-use api::OverrideEdit;
+use crate::remote::RemoteInput;
 use api::control::ControlRequest;
 use api::event::EventKind;
 use api::risk::{HostProblem, ProblemKind, RiskKind};
+use api::{OverrideEdit, WatchdogCheck};
 use config::NodeMode;
 use std::time::Duration;
 
@@ -266,4 +267,59 @@ fn a_member_that_may_forget_the_ring_number_votes_only_if_others_remember_it() {
     let mut pair = broken(&["alpha", "beta"], "[quorum]\ntwo-node = true\n");
     pair.merge(&["alpha", "beta"]);
     assert!(is_quorate(&mut pair), "each later quorum has beta");
+}
+
+/// Returns the fencing risks of a cluster with these devices, after beta and the remote node have reported this check.
+fn with_watchdog_check(devices: &str, check: &WatchdogCheck) -> Vec<String> {
+    let far = "[nodes.far]\naddresses = [\"10.0.0.9\"]\nrole = \"remote\"\n";
+    let nodes = THREE.iter().zip(1..).map(|(name, host)| format!("[nodes.{name}]\naddresses = [\"10.0.0.{host}\"]\n"));
+    let text = format!("[cluster]\nname = \"test\"\n{}{far}{devices}", String::from_iter(nodes));
+    let mut cluster = Cluster::new(THREE, &text);
+    cluster.boot_remote("far");
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(2));
+    cluster.step(&node("beta"), Input::WatchdogChecked(Some(check.clone())));
+    cluster.step_remote(&node("far"), RemoteInput::WatchdogChecked(Some(check.clone())));
+    cluster.pass(Duration::from_secs(2));
+    // No node of this cluster arms its watchdog.
+    shown(&mut cluster, "gamma", RiskKind::Fencing).into_iter().filter(|it| !it.contains("is not armed")).collect()
+}
+
+const DOG: &str = "[fencing.dog]\nagent = \"watchdog\"\nnodes = \"all\"\n";
+
+#[test]
+fn a_virtual_machine_is_a_risk_if_its_watchdog_confirms_before_a_device_outside() {
+    let device = |agent: &str| format!("[fencing.outside]\nagent = \"{agent}\"\nnodes = [\"beta\"]\n");
+    let level = |confirm: &str| {
+        let level = format!(
+            "[[fencing-level]]\npattern = \"beta\"\nindex = 1\ndevices = [\"dog\", \"outside\"]\nconfirm = \"{confirm}\"\n"
+        );
+        device("fence_virsh") + DOG + &level
+    };
+    let sbd = "[fencing.disks]\nagent = \"sbd\"\nnodes = [\"beta\"]\nparams = { devices = \"/dev/sdb\" }\n";
+    for (devices, expected) in [
+        (DOG.to_owned(), "beta, far"),
+        (sbd.to_owned(), "beta"),
+        (device("fence_virsh") + DOG, "far"),
+        (DOG.to_owned() + &device("fence_virsh"), "beta, far"),
+        (device("fence_virsh") + "enabled = false\n" + DOG, "beta, far"),
+        (device("fence_kdump") + DOG, "beta, far"),
+        (level("all"), "far"),
+        (level("any"), "beta, far"),
+        (format!("{DOG}params = {{ accept_pause_risk = false }}\n"), "beta, far"),
+        (format!("{DOG}params = {{ accept_pause_risk = true }}\n"), ""),
+    ] {
+        let risks = with_watchdog_check(&devices, &WatchdogCheck { is_virtual: true, problem: None });
+        let nodes = risks.iter().filter_map(|it| it.split_once("services of ")?.1.split_once(" can run twice"));
+        assert_eq!(String::from_iter(nodes.map(|it| it.0)), expected, "{devices}");
+    }
+    assert_eq!(with_watchdog_check(DOG, &WatchdogCheck::default()), [""; 0]);
+}
+
+#[test]
+fn every_member_shows_why_a_watchdog_is_refused() {
+    let devices = format!("[fencing.outside]\nagent = \"fence_pdu\"\nnodes = [\"beta\"]\n{DOG}");
+    let check = WatchdogCheck { is_virtual: false, problem: Some("no reset".to_owned()) };
+    let far = "far cannot be fenced now: no reset; see: paceline fencing status";
+    assert_eq!(with_watchdog_check(&devices, &check), ["no service starts on beta: no reset", far]);
 }

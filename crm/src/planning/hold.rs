@@ -302,14 +302,17 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Wai
 }
 
 /// Returns a reason to wait if the action fences a node not yet seen, or starts a service that may run there. A remote
-/// node delays only the resources that are probed or may run there.
+/// node delays only the resources that are probed or may run there, and new ones, which may be its services under
+/// another name.
 fn waits_for_unseen(cib: &Cib, kind: &ActionKind) -> Option<Wait> {
     let unseen = cib.status.nodes.iter().filter(|(_, status)| status.state == NodeState::Unseen);
     let probes = performed(kind).map(|it| (it.resource.base_name(), cib.definitions.probe_test(&it.resource)));
+    let is_new = performed(kind).is_some_and(|it| cib.is_new(&it.resource));
     let unseen = unseen.filter(|(node, status)| {
-        probes.as_ref().is_none_or(|(name, is_probed)| {
-            is_probed(node) || status.resources.instances(name).next().is_some() || !cib.definitions.is_remote(node)
-        })
+        is_new && !status.resources.is_empty()
+            || probes.as_ref().is_none_or(|(name, is_probed)| {
+                is_probed(node) || status.resources.instances(name).next().is_some() || !cib.definitions.is_remote(node)
+            })
     });
     let unseen = Vec::from_iter(unseen.map(|(node, _)| node.clone()));
     let waits = if let ActionKind::Fence { node, .. } = kind { unseen.contains(node) } else { !unseen.is_empty() };

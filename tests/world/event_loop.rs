@@ -668,7 +668,8 @@ impl World {
             let daemon = machine.daemon.iter();
             daemon.flat_map(|daemon| daemon.invocations.values()).any(|running| running.call == AgentCall::Job)
         };
-        let other = self.machines.iter().position(runs_job);
+        // No watchdog ends the job of a paused host, see `pause.rs`.
+        let other = self.machines.iter().position(runs_job).filter(|_| self.long_pause.is_none());
         let (jobs, true_ms) = (&mut self.checks.jobs, FIRST_WALL_MS + self.clock.now() / MS);
         let verdict = jobs.one_job_run(at, due, other).and_then(|()| jobs.one_clock_starts_no_job(at, due, true_ms));
         self.record_violation(verdict);

@@ -60,7 +60,7 @@ params = { password = "Zq7Planted&9" }
 "#;
 
 /// Files that contain the cluster file. Only their owner may read them.
-const CLUSTER_FILES: [&str; 2] = ["cluster.toml", "cib.json"];
+const CLUSTER_FILES: [&str; 4] = ["cluster.toml", "first-start.toml", "cib.json", "cib.json.new"];
 
 /// Directory with the previous cluster files.
 const VERSIONS: &str = "versions";

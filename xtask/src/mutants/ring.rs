@@ -81,8 +81,8 @@ pub(super) const MUTANTS: &[Mutant] = &[
     mutant(
         "a restarted node uses old ring numbers again",
         "ring/numbers.rs",
-        "RingNumbers { used: floor, stored: floor, asked: floor, sight: floor }",
-        "RingNumbers { used: 0, stored: floor, asked: floor, sight: floor }",
+        "RingNumbers { used: floor, stored: floor, asked: floor, sight: floor, may_exceed: false }",
+        "RingNumbers { used: 0, stored: floor, asked: floor, sight: floor, may_exceed: false }",
     ),
     mutant(
         "nodes follow the absurd ring number of a faulty peer",

@@ -47,6 +47,8 @@ fn text(db: &str) -> String {
         rest += &service(&wanted(number));
         rest += "target-role = \"stopped\"\n";
     }
+    // A scenario would spend much of its time waiting for an unseen remote node.
+    rest += "[properties]\ndc-deadtime = \"3s\"\n";
     let job = format!("[jobs.backup]\nrun = \"save\"\nschedule = \"* * * * *\"\nwith = \"{db}\"\n");
     file(THREE, &format!("{rest}{job}[[colocation]]\ndependent = \"web\"\nprimary = \"{db}\"\n"))
 }

@@ -7,7 +7,8 @@
 //! two nodes lose contact. `checks` run after each event. After the last fault, `recovery` waits until the cluster has
 //! recovered. `mutation` injects bugs that the checks must detect.
 //!
-//! A host can `pause` with all its clocks. Some worlds also have `arbiters` or a vote-only node, `revocations`, a `ticket`, a `lost_disk`, or `rare_faults`.
+//! A host can `pause` with all its clocks. Some worlds also have `arbiters` or a vote-only node, `revocations`, a
+//! `ticket`, a `lost_disk`, or `rare_faults`.
 //!
 //! Worlds with `drawn` cluster files change the file and the cluster while services run, and have no other faults.
 //! Nor do worlds with `planned` work. Those of `availability` have ordinary commands and faults, and work by hand.

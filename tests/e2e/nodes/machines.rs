@@ -164,8 +164,8 @@ impl Scenario {
     }
 
     fn apply(&self, fencing: &str, more: &str) -> Result<String, String> {
-        let file = format!("cat >/root/shop.toml <<'END'\n{CLUSTER}{more}\n{fencing}END");
-        self.shell("alpha", &format!("{file}\npaceline apply /root/shop.toml --yes"))
+        let file = format!("cat >/run/shop.toml <<'END'\n{CLUSTER}{more}\n{fencing}END");
+        self.shell("alpha", &format!("{file}\npaceline apply /run/shop.toml --yes"))
     }
 
     /// Cuts the power of nodes, and boots the first `returning` ones. On a busy host, some program has always just

@@ -47,8 +47,6 @@ fn text(db: &str) -> String {
         rest += &service(&wanted(number));
         rest += "target-role = \"stopped\"\n";
     }
-    // A scenario would spend much of its time waiting for an unseen remote node.
-    rest += "[properties]\ndc-deadtime = \"3s\"\n";
     let job = format!("[jobs.backup]\nrun = \"save\"\nschedule = \"* * * * *\"\nwith = \"{db}\"\n");
     file(THREE, &format!("{rest}{job}[[colocation]]\ndependent = \"web\"\nprimary = \"{db}\"\n"))
 }
@@ -272,7 +270,7 @@ fn whatever_happens_nothing_runs_twice_and_nothing_acknowledged_is_lost() {
             for step in 0..STEPS {
                 scenario.step();
                 if step % 5 == 0 {
-                    scenario.cluster.wait_idle(THREE[step as usize / 5 % THREE.len()]);
+                    scenario.cluster.wait_idle(THREE[step as usize / 5 % THREE.len()], step);
                 }
             }
             scenario.mend();

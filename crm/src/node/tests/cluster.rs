@@ -71,8 +71,8 @@ pub(super) fn service(name: &str) -> String {
     )
 }
 
-/// Client that gets the replies to [`Cluster::wait_idle`].
-const WAITER: ClientId = ClientId(u64::MAX);
+/// Lowest ID of the clients that get the replies to [`Cluster::wait_idle`].
+const FIRST_WAITER: u64 = u64::MAX - u32::MAX as u64;
 
 /// Returns action and service of an agent's invocation, such as `check` and `web`, or `None` for a fence agent. The
 /// command of a job is `run` and its name.
@@ -506,7 +506,7 @@ impl Cluster {
             Effect::Store(durable) => {
                 self.writing.insert(name.clone(), durable);
             }
-            Effect::Reply { client: WAITER, response } => {
+            Effect::Reply { client: ClientId(FIRST_WAITER..), response } => {
                 if matches!(response, ControlResponse::Done { .. }) {
                     self.expect_nothing_left(name);
                 }
@@ -815,9 +815,9 @@ impl Cluster {
     }
 
     /// Requests a reply as soon as the cluster is idle. When it arrives, no work may be left.
-    pub(super) fn wait_idle(&mut self, name: &str) {
+    pub(super) fn wait_idle(&mut self, name: &str, number: u32) {
         let request = ControlRequest::WaitIdle { timeout_ms: 60_000 };
-        self.step(&node(name), Input::Request { client: WAITER, request });
+        self.step(&node(name), Input::Request { client: ClientId(FIRST_WAITER + u64::from(number)), request });
     }
 
     fn expect_nothing_left(&mut self, name: &NodeId) {

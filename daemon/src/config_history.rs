@@ -98,11 +98,13 @@ impl ConfigHistory {
         files
     }
 
-    /// Returns the list of versions, without their text. Files that cannot be read are skipped.
-    pub fn list_versions(&self) -> ControlResponse {
+    /// Returns the list of versions, without their text. Files that cannot be read are skipped. The last version is
+    /// `active`, even if the disk lacks it.
+    pub fn list_versions(&self, active: VersionReport) -> ControlResponse {
         let all = self.files().into_iter().filter_map(|file| read_version(&file).ok());
-        let versions = all.map(|Version { revision, author, .. }| VersionReport { revision, author }).collect();
-        ControlResponse::Versions { versions }
+        let all = all.map(|Version { revision, author, .. }| VersionReport { revision, author });
+        let now = active.revision;
+        ControlResponse::Versions { versions: all.filter(|it| it.revision < now).chain([active]).collect() }
     }
 
     /// Returns the newest version that can be read, as a state that has only a cluster file and its removals.
@@ -145,22 +147,25 @@ mod tests {
         let _ = fs::remove_dir_all(&state);
         let history = ConfigHistory::new(&state);
         let add = |revision, text: &str| history.add_version(&durable(revision, text)).unwrap();
-        let revisions = || match history.list_versions() {
+        let revisions = |active| match history.list_versions(VersionReport { revision: Revision(active), author: None })
+        {
             ControlResponse::Versions { versions } => versions.iter().map(|it| it.revision.0).collect::<Vec<_>>(),
             other => panic!("{other:?}"),
         };
         for (revision, text) in [(8, "a"), (8, "a"), (9, "b"), (10, "a")] {
             add(revision, text);
         }
-        assert_eq!(revisions(), [8, 9, 10]);
+        assert_eq!(revisions(10), [8, 9, 10]);
+        assert_eq!(revisions(9), [8, 9], "the disk still has a replaced revision");
         add(9, "c");
-        assert_eq!(revisions(), [8, 9]);
+        assert_eq!(revisions(12), [8, 9, 12], "the disk lacks the active revision");
         assert_eq!(history.show_version(Revision(9)), ControlResponse::config("c".to_owned(), Revision(9)));
         assert!(matches!(history.show_version(Revision(10)), ControlResponse::Refused { .. }));
         for revision in 10..10 + MAX_VERSIONS as u64 {
             add(revision, &revision.to_string());
         }
-        assert_eq!((revisions().len(), revisions()[0]), (MAX_VERSIONS, 10));
+        let kept = revisions(9 + MAX_VERSIONS as u64);
+        assert_eq!((kept.len(), kept[0]), (MAX_VERSIONS, 10));
         let mut last = durable(999, "[cluster]\nname = \"c\"\n[nodes.again]\naddresses = [\"10.0.0.1\"]\n");
         last.removals = ["again", "gone"].map(|name| (NodeId::new(name).unwrap(), Generation::new(1, 1))).into();
         history.add_version(&last).unwrap();

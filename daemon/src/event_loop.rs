@@ -31,7 +31,7 @@ use crate::steps::StepMonitor;
 use crate::summaries::SummaryThread;
 use crate::{keys, power, report, secrets, start_state};
 use anyhow::{Result, bail};
-use api::control::{ControlRequest, ControlResponse};
+use api::control::{ControlRequest, ControlResponse, VersionReport};
 use api::event::EventKind;
 use api::risk::Risk;
 use cib::{Durable, Generation};
@@ -374,7 +374,15 @@ impl EventLoop {
                 Some(Input::ClientKnown { client, user })
             }
             ClientEvent::Request(client, ControlRequest::Versions) => {
-                self.reply_from_history(client, ConfigHistory::list_versions);
+                let Durable { revision, author, .. } = &self.node.cib().durable;
+                let active = VersionReport { revision: *revision, author: author.clone() };
+                self.reply_from_history(client, move |versions| versions.list_versions(active));
+                None
+            }
+            ClientEvent::Request(client, ControlRequest::Version { revision })
+                if revision == self.node.cib().durable.revision =>
+            {
+                self.host.reply(client, ControlResponse::config(self.node.cib().durable.text.clone(), revision));
                 None
             }
             ClientEvent::Request(client, ControlRequest::Version { revision }) => {

@@ -17,6 +17,7 @@ use config::Config;
 use screens::render::plan::format_plan;
 use screens::render::text::wrap;
 use serde_json::json;
+use std::io::{IsTerminal, stdin};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -125,8 +126,8 @@ pub(super) fn apply_file(
     if dry_run && !how.json || how.shows_plan {
         context.output.print(&format_plan(&plan.differences, &plan.preview, &plan.stopped, context.output.paint));
     }
-    if let Some(expected) = expected {
-        expect_unchanged(&mut client, &expected, base.revision(), &file.shown)?;
+    if let Some(expected) = &expected {
+        expect_unchanged(&mut client, expected, base.revision(), &file.shown)?;
     }
     if dry_run {
         check_dry_run(&mut client, (&text, config), &plan, how.force, context)?;
@@ -147,7 +148,7 @@ pub(super) fn apply_file(
         if how.shows_plan {
             Subject::of_daemon(&mut client)?.confirm("", "nothing was changed")?;
         }
-        confirm_removals(&mut client, config)?;
+        confirm_removals(&mut client, config, expected.is_none() && stdin().is_terminal())?;
     }
     outage::report_outages(outages, context);
     outage::confirm_preview(&mut client, &plan.preview, yes, context)?;
@@ -177,13 +178,15 @@ pub(super) fn apply_file(
     }
 }
 
-/// Asks before a file removes most resources. It may be truncated, or belong to another cluster.
-fn confirm_removals(client: &mut Client, next: &Config) -> Result<(), Failure> {
+/// Asks before a file removes most resources. It may be truncated, or belong to another cluster. With
+/// `asks_for_any`, one resource is enough: a file without a revision may be older than the resource.
+fn confirm_removals(client: &mut Client, next: &Config, asks_for_any: bool) -> Result<(), Failure> {
     let now = client.request_config()?;
     let renames = now.renamed_in(next);
     let removed = now.resources.keys().filter(|it| !next.resources.contains_key(*it) && !renames.contains_key(*it));
     let (count, all) = (removed.clone().count(), now.resources.len());
-    if 2 * count <= all || count == 1 && !next.resources.is_empty() {
+    let are_few = 2 * count <= all || count == 1 && !next.resources.is_empty();
+    if count == 0 || are_few && !asks_for_any {
         return Ok(());
     }
     let (all, names) = (api::format_count(all, "resource"), wrap("  ", &api::join_names(removed)));

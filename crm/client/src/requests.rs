@@ -62,21 +62,26 @@ impl FencingState {
     }
 }
 
-/// Returns the last `count` revisions, newest first, each with its differences from the one before.
+/// Returns the last `count` revisions, newest first, each with its differences from the one before that the node has.
 pub fn request_changes(client: &mut Client, count: usize) -> Result<Vec<(VersionReport, Vec<String>)>, Failure> {
     let mut versions = request_versions(client)?;
     let shown = versions.split_off(versions.len().saturating_sub(count));
-    let mut before = versions.last().map(|it| request_version(client, it.revision)).transpose()?.map(|it| parse(&it));
+    let mut read = |revision| request_version(client, revision).map(|text| (revision, parse(&text)));
+    let mut before = versions.last().map(|it| read(it.revision)).transpose()?;
     let mut changes = Vec::new();
     for version in shown {
-        let after = parse(&request_version(client, version.revision)?);
-        changes.insert(0, (version, before.iter().flat_map(|before| differences(before, &after)).collect()));
+        let after = read(version.revision)?;
+        let gap = before.iter().filter(|(revision, _)| revision.0 + 1 < version.revision.0);
+        let gap =
+            gap.map(|(revision, _)| format!("all changes since {revision} (this node lacks the revisions between):"));
+        let lines = gap.chain(before.iter().flat_map(|(_, before)| differences(before, &after.1))).collect();
+        changes.insert(0, (version, lines));
         before = Some(after);
     }
     Ok(changes)
 }
 
-/// Returns all stored versions, oldest first.
+/// Returns the stored versions and the active one, oldest first.
 pub fn request_versions(client: &mut Client) -> Result<Vec<VersionReport>, Failure> {
     match client.request(&ControlRequest::Versions, REPLY_TIMEOUT)? {
         ControlResponse::Versions { versions } => Ok(versions),

@@ -78,6 +78,30 @@ pub fn at_one_time() -> Result<(), String> {
     })
 }
 
+/// On a terminal, a file that is not a draft removes no resource without a question.
+pub fn old_copy() -> Result<(), String> {
+    with(&services(), |sandbox| {
+        let terminal = |key: &str, file: &str| format!("echo {key} | script -qec 'paceline apply {file}' /dev/null");
+        let create = "paceline resource create later run='/bin/sleep infinity' --wait";
+        let draft = "paceline config draft draft.toml && paceline resource delete later --file draft.toml";
+        sandbox.expect_steps(
+            "beta",
+            &[
+                ("paceline config show >old.toml", 0, &[]),
+                (&terminal("n", "old.toml"), 0, &["already active"]),
+                (create, 0, &[]),
+                (&terminal("n", "old.toml"), 1, &["This removes 1 of", "later", "nothing was changed"]),
+                (&terminal("y", "old.toml --wait"), 0, &["is active as"]),
+                (create, 0, &[]),
+                ("paceline apply old.toml --wait", 0, &["is active as"]),
+                (create, 0, &[]),
+                (draft, 0, &[]),
+                (&terminal("n", "draft.toml"), 0, &["is active as"]),
+            ],
+        )
+    })
+}
+
 /// `config edit` applies an edit, or keeps it in a private file.
 pub fn in_editor() -> Result<(), String> {
     with(&services(), |sandbox| {

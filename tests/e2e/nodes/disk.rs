@@ -57,8 +57,11 @@ pub fn full() -> Result<(), String> {
         let mark = watch::now_ms();
         NODES.iter().try_for_each(|node| fill_disk(sandbox, node))?;
         sandbox.wait_for_event("beta", mark, &["on alpha is almost full"])?;
+        sandbox.apply_mark("alpha")?.0.expect_output(0, &["stored on a quorum of nodes"])?;
         let (ended, stored) = sandbox.apply_mark("alpha")?;
         ended.expect_output(0, &["stored on a quorum of nodes"])?;
+        sandbox.run_on("alpha", &["config", "log"])?.expect_output(0, &["this node lacks the revisions between"])?;
+        sandbox.run_on("alpha", &["config", "diff"])?.expect_output(1, &["this node has no configuration"])?;
         alpha_survives_the_others(sandbox)?;
         sandbox.paceline("beta", &["cluster", "restart", "alpha"])?;
 
@@ -115,6 +118,35 @@ pub fn read_only() -> Result<(), String> {
             run_in_namespace(sandbox, node, &stored)
                 .map_err(|error| format!("{node} has not stored the latest change: {error}"))?;
         }
+        sandbox.check_cluster(&NODES)
+    })
+}
+
+/// Restarts a daemon with a read-only disk in order, as `systemctl restart` does. Its service moves, and its node stays
+/// out without being fenced, even by another DC. `cluster restart` would leave the service there, so it is refused.
+pub fn orderly_restart_on_read_only() -> Result<(), String> {
+    with_disks(&web(), |sandbox| {
+        break_disk(sandbox, "alpha")?;
+        sandbox.run_on("beta", &["cluster", "restart", "alpha"])?.expect_output(1, &["cannot write"])?;
+        // The second daemon has never joined.
+        for _ in 0..2 {
+            let (mark, pid) = (watch::now_ms(), sandbox.daemon_pid("alpha")?);
+            run("kill", &[&pid.to_string()])?;
+            poll_until(|| Ok(sandbox.daemon_pid("alpha").is_err()), || "the daemon does not end".to_owned())?;
+            sandbox.sandbox("start", "alpha")?;
+            sandbox.wait_for_event("alpha", mark, &["cannot store the ring number"])?;
+        }
+        sandbox.check_cluster(&["beta", "gamma"])?;
+        sandbox.running_node("web")?;
+        sandbox.sandbox("kill", "beta")?;
+        sandbox.sandbox("start", "beta")?;
+        sandbox.check_cluster(&["gamma", "beta"])?;
+        let history = sandbox.paceline("gamma", &["fencing", "history"])?;
+        if history.contains("of alpha") {
+            return Err(format!("alpha was fenced:\n{history}"));
+        }
+        repair_disk(sandbox, "alpha")?;
+        sandbox.wait_for_status("beta", "alpha online again", |status| watch::is_online(status, "alpha"))?;
         sandbox.check_cluster(&NODES)
     })
 }

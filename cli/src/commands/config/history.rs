@@ -68,11 +68,9 @@ fn format_version(version: &VersionReport) -> String {
 
 pub(super) fn show_diff(args: &Diff, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
-    let versions = request_versions(&mut client)?;
-    let newest = versions.last().map(|version| version.revision);
+    let newest = request_versions(&mut client)?.last().map(|version| version.revision);
     let to = args.to.or(newest).ok_or_else(|| Failure::refused("this node has no cluster file yet"))?;
-    let earlier = || versions.iter().rev().map(|version| version.revision).find(|revision| *revision < to);
-    let from = args.from.or_else(earlier).ok_or_else(|| {
+    let from = args.from.or_else(|| (to.0 > 1).then(|| Revision(to.0 - 1))).ok_or_else(|| {
         Failure::refused(format!("there is no revision before {to}")).hint("to list the revisions: paceline config log")
     })?;
     let (before, after) = (request_version(&mut client, from)?, request_version(&mut client, to)?);

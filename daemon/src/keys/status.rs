@@ -52,7 +52,8 @@ fn create_report(renewal: &Renewal) -> KeysReport {
     };
     let keys = |node: &NodeId| {
         let report = renewal.reports().get(node);
-        let certificate = report.map(|it| &it.certificate).or(list.certificate(node));
+        let stored = list.certificate(node).filter(|_| !list.is_invited_again(node));
+        let certificate = report.map(|it| &it.certificate).or(stored);
         NodeKeys {
             certificate: certificate.map(|it| shown(&it.fingerprint, it.expires_ms)),
             is_revoked: certificate.is_some_and(|it| {

@@ -305,7 +305,7 @@ impl Renewal {
                 self.outputs.push(if is_remote { Output::Send(node, message) } else { Output::Multicast(message) });
             }
             Input::Renew(node) => self.list.request_renewal(&node, wall_ms),
-            Input::Invited(node, serial) => self.list.revoke(&node, serial),
+            Input::Invited(node, serial) => self.list.record_invitation(&node, serial),
             Input::Authority(record) => self.list.merge(TrustList::new(record)),
             Input::Wake => {}
         }

@@ -264,6 +264,22 @@ fn an_invitation_revokes_earlier_certificates_on_all_members() {
 }
 
 #[test]
+fn a_node_that_was_invited_again_has_a_valid_certificate_until_the_next_revocation() {
+    let (mut world, node) = (World::new(1), name(REMOTE));
+    world.run_for(Duration::from_secs(2));
+    world.toggle_power(REMOTE);
+    assert!(!world.renewal(0).list().is_invited_again(&node));
+    let serial = world.renewal(0).list().next_serial(&node, 0);
+    world.step(0, Input::Invited(node.clone(), serial));
+    world.hosts[REMOTE].keys.certificate.serial = serial;
+    world.run_for(Duration::from_secs(2));
+    assert!((0..REMOTE).all(|at| world.renewal(at).list().is_invited_again(&node)));
+    let mut list = world.renewal(1).list().clone();
+    list.revoke(&node, list.next_serial(&node, 0));
+    assert!(!list.is_invited_again(&node));
+}
+
+#[test]
 fn a_host_that_leaves_with_the_authority_is_known_until_that_is_replaced() {
     let changes: [fn(&mut Cluster); 3] = [
         |it| it.nodes.retain(|node, _| *node != name(0)),

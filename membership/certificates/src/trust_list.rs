@@ -187,6 +187,13 @@ impl TrustList {
         self.nodes.get(node).is_some_and(|it| serial < it.revoked_below)
     }
 
+    /// Returns `true` if an invitation has revoked the last known certificate of a node, which got a valid one.
+    #[must_use]
+    pub fn is_invited_again(&self, node: &NodeId) -> bool {
+        let is_revoked = |serial| self.is_revoked(node, serial);
+        self.certificate(node).is_some_and(|it| is_revoked(it.serial) && !is_revoked(self.nodes[node].issued))
+    }
+
     /// Returns `true` if the key of this certificate can vouch for a new authority.
     #[must_use]
     pub fn may_endorse(&self, certificate: &Certificate) -> bool {
@@ -260,6 +267,12 @@ impl TrustList {
             let record = self.record_of(&certificate.node);
             record.signer_of = record.signer_of.max(authority.zip(Some(certificate.serial)));
         }
+    }
+
+    /// Records the certificate of an invitation, and revokes the earlier ones.
+    pub(crate) fn record_invitation(&mut self, node: &NodeId, serial: Serial) {
+        let record = self.record_of(node);
+        (record.issued, record.revoked_below) = (record.issued.max(serial), record.revoked_below.max(serial));
     }
 
     /// Returns `true` if a certificate must be renewed, whatever its time is.

@@ -56,7 +56,7 @@ impl FencingStatus {
 
 impl Fencing<'_> {
     /// Returns `true` if a node is being rebooted, and no call has failed so far. A node that leaves does not count.
-    pub(crate) fn is_rebooting_a_node(self) -> bool {
+    pub fn is_rebooting_a_node(self) -> bool {
         let stays = |node: &NodeId| self.cluster.nodes.get(node).is_some_and(|status| !status.leaving);
         let mut open = self.status.open.values();
         open.any(|it| it.action == FencingAction::Reboot && it.failed_attempts == 0 && stays(&it.target))

@@ -75,7 +75,9 @@ impl ShutdownStall {
         }
         let reasons = leave_blockers(member, plans.schedule().map(AsRef::as_ref));
         let left = deadline.saturating_duration_since(now.at).as_secs();
-        let text = format!("{reasons}. In {left} s, {} leaves anyway and may be fenced", member.me);
+        let is_empty = member.is_synced() && member.cib().cluster().runs_nothing_except(&member.me, &[].into());
+        let danger = if is_empty { "" } else { " and may be fenced" };
+        let text = format!("{reasons}. In {left} s, {} leaves anyway{danger}", member.me);
         if !member.is_synced() {
             // Risks are announced only in a synchronised view.
             member.record_alert(now, text.clone());
@@ -103,7 +105,9 @@ pub(crate) fn describe_running(member: &Member) -> String {
     let here = member.cib().status.nodes.get(&member.me).map(|node| &node.resources);
     let running = here.into_iter().flatten().filter(|(_, history)| history.activity() != Activity::Inactive);
     let running: Vec<_> = running.map(|(name, _)| name).collect();
-    if running.is_empty() {
+    if running.is_empty() && member.cib().needs_leaving_members() && member.cib().fencing().is_rebooting_a_node() {
+        return "leaving: waits until a fenced node is switched on again".to_owned();
+    } else if running.is_empty() {
         return "leaving: waits until the cluster has stored this".to_owned();
     }
     let more = running.len().saturating_sub(MAX_NAMED);

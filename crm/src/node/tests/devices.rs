@@ -291,7 +291,9 @@ fn a_member_that_is_needed_for_quorum_leaves_after_the_on() {
     cluster.join(&[&["alpha", "beta"]]);
     cluster.settle();
     cluster.request("alpha", ControlRequest::Shutdown);
-    cluster.pass(Duration::from_secs(1));
+    cluster.pass(Duration::from_secs(10));
+    let line = cluster.nodes[&node("alpha")].status_line();
+    assert!(line.contains("a fenced node is switched on again") && !line.contains("may be fenced"), "{line}");
     cluster.hanging.clear();
     cluster.pass(Duration::from_secs(1));
     assert!(cluster.stops.contains_key("alpha") && cluster.switched == ["off gamma", "on gamma"]);

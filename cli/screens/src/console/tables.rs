@@ -96,6 +96,7 @@ fn history_row(entry: &HistoryEntry, clock: &Clock) -> Vec<Label> {
         (Err(why), Some(_)) => Label::new(Mark::Bad, "failed").with_note(why),
     };
     let by = match &entry.by {
+        Some(node) if *node == entry.target => Label::plain(node).with_note(join_names(&entry.devices)),
         Some(node) => {
             Label::plain(node).with_note(format!("{} {}", join_names(&entry.devices), format_span(entry.elapsed)))
         }

@@ -76,6 +76,7 @@ pub fn format_history(open: &[FencingRequest], history: &[HistoryEntry], clock: 
             Some(_) if entry.devices.is_empty() => {
                 format!("by a stop of its resource in {}", format_span(entry.elapsed))
             }
+            Some(node) if *node == entry.target => format!("by its own reset with {}", join_names(&entry.devices)),
             Some(node) => {
                 format!("by {node} with {} in {}", join_names(&entry.devices), format_span(entry.elapsed))
             }

@@ -133,7 +133,7 @@ impl<'c> Fencing<'c> {
     /// Returns the watchdog timeout of a node that resets itself when it loses contact. With `two-node`, an
     /// isolated node may consider itself the survivor and not reset, unless it receives the request through its SBD
     /// disks.
-    fn watchdog_timeout(self, node: &NodeId) -> Option<Duration> {
+    pub(crate) fn watchdog_timeout(self, node: &NodeId) -> Option<Duration> {
         let is_decided =
             !self.votes.roll().electorates().any(|it| it.two_node) || sbd::slot_of(self.cluster.config, node).is_some();
         self.armed_timeout(node).filter(|_| is_decided)

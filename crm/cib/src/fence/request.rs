@@ -93,6 +93,31 @@ impl FencingMut<'_> {
         FencingRequest { purpose, then_on: self.status.take_power_on(target), ..request }
     }
 
+    /// Confirms the test of a watchdog if its node returns with another boot during the first attempt. Returns `true`
+    /// if so. A boot proves nothing about other devices: a node with a watchdog resets itself for any request.
+    pub(crate) fn confirm_self_reset(&mut self, node: &NodeId, boot: &str) -> bool {
+        let Cluster { config, nodes, .. } = self.cluster;
+        let Some(request) = self.status.open.values().find(|it| it.target == *node).cloned() else { return false };
+        let level = config.levels.get(node).and_then(|levels| levels.get(request.first_level));
+        let Some([device]) = level.map(|it| it.devices.as_slice()) else { return false };
+        let was_online = nodes.online_incarnation(node).is_some() || request.lost_member.as_ref() == Some(node);
+        let is_proof = (request.purpose, request.failed_attempts) == (FencingPurpose::Test, 0)
+            && config.devices[device].needs_watchdog()
+            && self.read().watchdog_timeout(node).is_some()
+            && was_online
+            && ![boot, ""].contains(&nodes[node].boot.as_str())
+            && !boot.is_empty();
+        if is_proof {
+            let attempt = FencingAttempt { devices: vec![device.clone()], ..request.attempt_by(node.clone()) };
+            let wiring = fencing::wiring(&config.devices[device], node).filter(|_| request.is_retest);
+            self.status.wrong.retain(|report| !wiring.is_some_and(|it| report.is_from(node, it)));
+            self.status.add_fencing(history_entry(&request, Some(&attempt), request.wall_ms));
+            self.status.open.remove(&request.id);
+            self.begin_power_on(&request, 0);
+        }
+        is_proof
+    }
+
     /// Closes a request that has failed with all levels on all members, if no service needs it. Returns `true` if so.
     fn close_optional_request(&mut self, request: &FencingRequest, view: u64) -> bool {
         let round = fencing::attempts_per_round(self.cluster.config, &self.cluster.online_members(), &request.target);

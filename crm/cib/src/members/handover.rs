@@ -25,6 +25,8 @@ pub enum MemberChange {
     /// The node returned before it was fenced; the request is closed. The number is the wall clock of the request, if
     /// the daemon has not restarted.
     NoLongerFenced(NodeId, Option<u64>),
+    /// The node returned from the reset that a test of its watchdog has caused; the request is closed.
+    Tested(NodeId),
     /// Quorum was forced without the node, and it is no longer known to be off.
     Doubted(NodeId),
 }
@@ -170,6 +172,9 @@ impl Cib {
     ) {
         let since = self.status.calls.max(1);
         let mut own = self.durable.service_names.by_resource(own.cloned().unwrap_or_default());
+        if self.fencing_mut().confirm_self_reset(name, &own.boot) {
+            turns.push(MemberChange::Tested(name.clone()));
+        }
         let node = self.status.nodes.get_mut(name).expect("taken from its keys");
         let now = NodeState::Online { incarnation };
         let stayed = node.state == now;

@@ -68,7 +68,7 @@ impl Alerts {
                 | MemberChange::Left(node)
                 | MemberChange::Away(node)
                 | MemberChange::Ended(node) => (node, "lost"),
-                MemberChange::NoLongerFenced(..) | MemberChange::Doubted(_) => continue,
+                MemberChange::NoLongerFenced(..) | MemberChange::Tested(_) | MemberChange::Doubted(_) => continue,
             };
             let id = node_number(member, node);
             self.queue_alerts(member, now, AlertKind::Node, node, vec![("desc", state.to_owned()), ("nodeid", id)]);

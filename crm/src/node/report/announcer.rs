@@ -236,6 +236,9 @@ fn announce_member_changes(
                 let advice = advice.unwrap_or_default();
                 (EventKind::Fenced, node, format!("{node} is online again; its fencing request was closed{advice}"))
             }
+            MemberChange::Tested(node) => {
+                (EventKind::Fenced, node, format!("{node} has reset itself and is back: the test has succeeded"))
+            }
             MemberChange::Doubted(node) => {
                 let text = format!(
                     "{node} must be fenced or confirmed as off again: quorum was forced without it, and it may have \

@@ -146,6 +146,85 @@ fn a_test_that_resets_the_host_ends_the_doubt_about_its_watchdog() {
     assert!(!risks(&mut cluster).contains("paused"));
 }
 
+/// Returns a cluster in which the watchdog of gamma is in doubt, and gamma is in standby.
+fn doubted() -> Cluster {
+    let mut cluster = cluster("");
+    pause_gamma(&mut cluster);
+    cluster.join(&[THREE]);
+    cluster.pass(LONG);
+    cluster.foreign_plugs.clear();
+    assert!(cluster.change("alpha", super::cluster::node_mode("gamma", Some(config::NodeMode::Standby))));
+    cluster.run();
+    cluster
+}
+
+/// Requests a test of gamma, whose agent does not end.
+fn begin_test(cluster: &mut Cluster) {
+    cluster.hanging.insert("fence".to_owned());
+    cluster.request("alpha", ControlRequest::Fence { node: node("gamma"), purpose: FencingPurpose::Test });
+    cluster.pass(Duration::from_secs(1));
+}
+
+fn has_passed_test(cluster: &Cluster) -> bool {
+    let last = cluster.nodes[&node("alpha")].cib().fencing().fencings().next_back().unwrap().clone();
+    let is_logged = cluster.logged("alpha", EventKind::Fenced).concat().contains("the test has succeeded");
+    assert_eq!(last.is_proof(), is_logged, "{last:?}");
+    is_logged
+}
+
+#[test]
+fn a_quick_boot_confirms_the_test_of_a_watchdog() {
+    for (boots, is_missed) in [(true, true), (true, false), (false, true), (false, false)] {
+        let mut cluster = doubted();
+        begin_test(&mut cluster);
+        if boots {
+            cluster.power_off("gamma");
+        } else {
+            cluster.kill_daemon("gamma");
+        }
+        if is_missed {
+            cluster.join(&[&["alpha", "beta"]]);
+            cluster.settle();
+        }
+        cluster.rejoin("gamma");
+        cluster.hanging.clear();
+        cluster.pass(LONG);
+        assert_eq!(has_passed_test(&cluster), boots, "{is_missed}");
+        assert_eq!(cluster.disks[&node("beta")].wrong_reports.is_empty(), boots, "{is_missed}");
+    }
+}
+
+#[test]
+fn a_boot_confirms_no_test_of_a_power_switch_or_of_an_unarmed_watchdog() {
+    let levels = "[fencing.dog]\nagent = 'watchdog'\nnodes = ['gamma']\n";
+    for (text, is_armed) in [(file(THREE, levels), true), (file(THREE, "").replace("fence_pdu", "watchdog"), false)] {
+        let mut cluster = Cluster::new(THREE, &text);
+        cluster.join(&[THREE]);
+        if is_armed {
+            arm(&mut cluster, "gamma");
+        }
+        cluster.pass(LONG);
+        begin_test(&mut cluster);
+        cluster.lose("gamma");
+        cluster.settle();
+        cluster.rejoin("gamma");
+        cluster.settle();
+        assert!(!has_passed_test(&cluster), "{is_armed}");
+    }
+}
+
+#[test]
+fn a_watchdog_stays_in_doubt_if_the_risk_of_pauses_is_accepted() {
+    let mut cluster = doubted();
+    let agent = "agent = \"watchdog\"";
+    let old = cluster.disks[&node("alpha")].text.clone();
+    assert!(old.contains(agent));
+    let new = old.replace(agent, &format!("{agent}\nparams = {{ accept_pause_risk = true }}"));
+    assert!(cluster.change("alpha", super::cluster::apply(&new)));
+    cluster.pass(LONG);
+    assert!(risks(&mut cluster).contains("paceline fencing test gamma"));
+}
+
 #[test]
 fn a_short_pause_leads_to_advice_about_the_token() {
     for (seconds, advice) in [(2, Some("token = \"6s\"")), (100, None)] {

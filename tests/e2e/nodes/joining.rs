@@ -183,7 +183,9 @@ fcntl.ioctl(file, 0x8004587D, struct.pack('I', 2))";
             -printf '%m ' -exec cksum {} ';' | sort -k4"#;
         let before = self.shell(list)?;
         let busy = if is_busy { "busy" } else { "" };
-        self.shell(&format!(r#"python3 -c "$1" "$0" {busy}; umount "$0"; mount -o loop "$0.image" "$0""#))?;
+        self.shell(&format!(r#"python3 -c "$1" "$0" {busy}; umount "$0""#))?;
+        // A mount namespace of another test may keep the dead file system, and `mount` would return it for the same image.
+        self.shell(r#"cp "$0.image" "$0.copy"; mv "$0.copy" "$0.image"; mount -o loop "$0.image" "$0""#)?;
         let left = self.shell(list)?;
         if left == before { Ok(()) } else { Err(format!("a power cut after {after} changed\n{before}to\n{left}")) }
     }

@@ -362,7 +362,8 @@ impl Node {
     /// Returns `true` if the cluster has nothing left to stop on this node, and does not rely on its watchdog.
     #[must_use]
     pub fn is_emptied(&self) -> bool {
-        self.cib().cluster().runs_nothing_except(self.name(), &self.unmanaged) && self.watchdog.may_disarm(&self.member)
+        self.cib().cluster().runs_nothing_except(self.name(), &self.unmanaged)
+            && self.watchdog.may_disarm(&self.member, &self.unmanaged)
     }
 
     /// Returns the status of this node in one line.
@@ -378,7 +379,7 @@ impl Node {
                 self.returns
                     .wait_for_returns(&mut self.member, now, &view, |node| self.announcer.serving.is_silent(now, node));
                 announcer::announce_view(&mut self.member, now, &view);
-                self.member.unseen_before = self.member.unseen_nodes().cloned().collect();
+                self.member.had_no_quorum |= self.quorum().is_some_and(|it| !it.keeps_services());
                 self.member.controller.on_view(view, now);
             }
             Input::Delivered(delivery) => self.member.controller.on_delivery(&delivery),
@@ -662,6 +663,7 @@ impl Node {
             ControllerOutput::Reserve(config) => self.ring.reserve(&mut self.member, config),
             ControllerOutput::Asked | ControllerOutput::Planned | ControllerOutput::Joined => self.member.moved = true,
             ControllerOutput::Stored => {
+                self.member.moved |= self.member.is_leaving;
                 self.jobs.continue_own_runs(&mut self.member, now);
                 self.watchdog.update(&mut self.member, now);
                 self.remote.update(&mut self.member, now);
@@ -751,10 +753,10 @@ impl Node {
         self.jobs.begin_view(&self.member, now);
         self.host_checks.begin_view(now.at);
         self.queries.begin_view(&self.member);
-        if turns.iter().any(|turn| matches!(turn, MemberChange::Doubted(_)))
-            || self.member.unseen_nodes().any(|node| !self.member.unseen_before.contains(node))
+        if std::mem::take(&mut self.member.had_no_quorum) && self.member.unseen_nodes().next().is_some()
+            || turns.iter().any(|turn| matches!(turn, MemberChange::Doubted(_)))
         {
-            // They may be booting to join, so the wait for unseen nodes begins again.
+            // Unseen nodes may have had quorum until now, or be booting to join. So the wait for them begins again.
             self.member.first_quorate = None;
         }
         if self.quorum().is_some_and(Quorum::keeps_services) {
@@ -814,7 +816,7 @@ impl Node {
         if let Some(dc_state) = &self.dc_state {
             dc_state.report_outlook(member);
         }
-        self.leave.proceed(member, now, &self.remote, &mut self.unmanaged);
+        self.leave.proceed(member, now, &self.remote, &self.watchdog, &mut self.unmanaged);
         self.stall.report(member, now, &self.leave, &self.plans, self.dc_state.as_ref());
         clients::reply_to_waiters(member, now);
         self.restarts.proceed(member, now, &self.remote);

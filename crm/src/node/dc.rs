@@ -381,9 +381,10 @@ impl DcState {
                 self.engine.handle_news(news);
                 Progress::Unforeseen(format!("{} may still run on {node}", report.resource))
             }
-            // A confirmation has made new probes due.
+            // A confirmation has made new probes due, or services must now wait for one.
             ChangeNews::Fenced { entry, .. }
-                if entry.by.is_none() && !member.cib().doubted_instances(None).is_empty() =>
+                if entry.by.is_none() && !member.cib().doubted_instances(None).is_empty()
+                    || member.cib().has_failed_mark(&entry.target) =>
             {
                 self.engine.handle_news(news);
                 Progress::Unforeseen(format!("{} is confirmed off", entry.target))

@@ -38,8 +38,8 @@ pub(crate) struct Member {
     pub(crate) questions: OpenRequests,
     /// Time of the first synchronised quorate view. The wait for nodes not yet seen (`dc-deadtime`) starts then.
     pub(crate) first_quorate: Option<Instant>,
-    /// Nodes that were unseen before the present view.
-    pub(crate) unseen_before: BTreeSet<NodeId>,
+    /// Set from the end of a view without quorum until the next one is synchronised.
+    pub(crate) had_no_quorum: bool,
     /// Set while this node leaves the cluster.
     pub(crate) is_leaving: bool,
     /// Set when the state of the node has changed, so that the consequences must be checked.
@@ -62,7 +62,7 @@ impl Member {
             pacing: Pacing::default(),
             questions: OpenRequests::default(),
             first_quorate: None,
-            unseen_before: BTreeSet::new(),
+            had_no_quorum: false,
             is_leaving: false,
             moved: true,
             stopped: false,

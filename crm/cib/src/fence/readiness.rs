@@ -260,7 +260,9 @@ impl Cib {
         let rule = |config: &Config, node: &NodeId| (watchdog::watchdog_of(config, node), sbd::slot_of(config, node));
         let is_same = |node: &NodeId| rule(&self.config, node) == rule(before, node);
         self.status.fencing.armed.retain(|node, _| is_same(node));
-        self.durable.guarded.retain(is_same);
+        // An unseen node may feed its watchdog for the `dc-deadtime` that it knows.
+        let waits_as_long = self.config.properties.dc_deadtime >= before.properties.dc_deadtime;
+        self.durable.guarded.retain(|node| is_same(node) && waits_as_long);
         let applies = |DeviceCheck { device, target, .. }: &DeviceCheck| {
             nodes.contains_key(target)
                 && devices.contains_key(device)

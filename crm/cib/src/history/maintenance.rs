@@ -242,12 +242,11 @@ impl Cib {
     /// Takes the members of a group as stopped whose agent no longer works on a node, if people have stopped an earlier
     /// member there. It may be the file system with their program.
     fn confirm_later_members(&mut self, node: &NodeId, id: &ResourceId) {
-        let top = self.definitions.enclosing_chain(id.base_name()).first().and_then(|it| ResourceId::new(&it.id).ok());
         let has_ended = |it: &History| {
             it.activity() == Activity::Inactive || it.last_record().is_some_and(|it| it.report.outcome == NotRunning)
         };
         let mut follows_stop = false;
-        for name in top.map(|it| self.definitions.primitives(&it)).unwrap_or_default() {
+        for name in self.group_members(id) {
             let all = || self.status.nodes.instances(&name, node).map(|(_, it)| it);
             let has_failed = all().any(|it| it.activity() == Activity::Doubtful);
             let is_stopped = all().map(has_ended).eq([true]);
@@ -256,6 +255,12 @@ impl Cib {
             }
             follows_stop |= is_stopped;
         }
+    }
+
+    /// Returns the primitives of the outermost resource that contains this one, in the order of their starts.
+    fn group_members(&self, id: &ResourceId) -> Vec<ResourceId> {
+        let top = self.definitions.enclosing_chain(id.base_name()).first().and_then(|it| ResourceId::new(&it.id).ok());
+        top.map(|it| self.definitions.primitives(&it)).unwrap_or_default()
     }
 
     /// Resets [`History::has_unknown_role`] if the cluster has its primaries, so that their failover does not wait.
@@ -335,7 +340,7 @@ impl Cib {
     }
 
     /// Returns `true` if any resource has a failed mark on this node.
-    pub(crate) fn has_failed_mark(&self, node: &NodeId) -> bool {
+    pub fn has_failed_mark(&self, node: &NodeId) -> bool {
         self.status.unverified.values().any(|it| it.get(node) == Some(&Mark::Failed))
     }
 
@@ -357,10 +362,14 @@ impl Cib {
         }
     }
 
-    /// Replaces or deletes the marks of a node that was fenced.
+    /// Replaces or deletes the marks of a node that was fenced. Earlier members of a group get the new mark too: a
+    /// leaving node cannot stop them before an unmanaged one.
     pub(crate) fn replace_marks(&mut self, node: &NodeId, mark: Option<Mark>) {
         for name in Vec::from_iter(self.status.unverified.keys().cloned()) {
-            self.set_mark(&name, node, self.mark(&name, node).and(mark));
+            let mark = self.mark(&name, node).and(mark);
+            self.set_mark(&name, node, mark);
+            let members = self.group_members(&name).into_iter().take_while(|it| mark.is_some() && *it != name);
+            members.for_each(|earlier| self.set_mark(&earlier, node, mark));
         }
     }
 

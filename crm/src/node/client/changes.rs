@@ -295,6 +295,13 @@ fn check_restart(member: &Member, now: Moment, resource: &ResourceId) -> Result<
 fn fence(member: &Member, now: Moment, target: NodeId, purpose: FencingPurpose) -> Checked {
     member.check_fencing_change(Some(&target), &format!("{target} was not fenced"))?;
     let incarnation = member.cib().fencing().may_fence(&target, purpose)?;
+    let is_guarded = member.unseen_nodes().any(|it| *it == target) && member.cib().durable.guarded.contains(&target);
+    if let Some(end) = member.unseen_wait_end(now).filter(|_| is_guarded) {
+        let message = format!("{target} was not fenced: its watchdog proves nothing until dc-deadtime has passed");
+        let seconds = (end - now.at).as_secs() + 1;
+        let hint = format!("try again in {seconds} s; if {target} is off, run: paceline fencing confirm {target}");
+        return Err(RefusedChange::new(Refusal::Unavailable, message, Some(&hint)));
+    }
     let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else {
         return Err(unsynced_refusal(&member.controller.awaited_members()));
     };

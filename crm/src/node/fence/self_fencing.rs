@@ -3,11 +3,12 @@
 
 use crate::node::{Effect, Member};
 use crate::shell::Moment;
-use cib::{CibChange, NodeStatus};
-use config::{FencingReaction, NodeId};
+use cib::{Cib, CibChange, NodeStatus};
+use config::{FencingReaction, NodeId, ResourceId};
 use fencing::sbd::{DiskSlot, slot_of};
 use fencing::watchdog::{Watchdog, watchdog_of};
 use membership::{Electorate, RingId};
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 /// State of this node's watchdog.
@@ -21,6 +22,8 @@ pub(crate) struct WatchdogState {
     pub(crate) rule: ResetRule,
     /// Time since which this node has no quorum.
     without_quorum: Option<Instant>,
+    /// Resources that every later quorum knows as possibly left running on this node.
+    secured_marks: BTreeSet<ResourceId>,
 }
 
 /// Means by which this node resets itself.
@@ -43,12 +46,14 @@ impl WatchdogState {
         self.without_quorum = self.without_quorum.or(Some(now.at)).filter(|_| !member.is_quorate());
         // Until a change is secured, a cold start can return to a version that relies on the old rule.
         let latest = latest_rule(member);
-        let is_followed = latest == self.rule
-            || self.armed.is_none()
-            || member.controller.is_secured(member.cib().durable.generation);
+        let is_secured = member.controller.is_secured(member.cib().durable.generation);
+        let is_followed = latest == self.rule || self.armed.is_none() || is_secured;
         if is_followed {
             self.rule = latest;
         }
+        let marked = member.cib().durable.unverified.iter().filter(|(_, marks)| marks.contains_key(&member.me));
+        let secured = marked.map(|(name, _)| name).filter(|name| is_secured || self.secured_marks.contains(*name));
+        self.secured_marks = secured.cloned().collect();
         let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else { return };
         let incarnation = member.controller.incarnation();
         let known = member.cib().status.fencing.armed.get(&member.me);
@@ -65,9 +70,13 @@ impl WatchdogState {
         }
     }
 
-    /// Returns `false` if services run here, and a change of the rule is not secured.
-    pub(crate) fn may_disarm(&self, member: &Member) -> bool {
-        self.rule == latest_rule(member) || is_idle(member)
+    /// Returns `false` if services run here, and other nodes may rely on the watchdog to end them. Rules make the
+    /// resources in `unmanaged` unmanaged.
+    pub(crate) fn may_disarm(&self, member: &Member, unmanaged: &BTreeSet<ResourceId>) -> bool {
+        let is_secured = |id: &ResourceId| self.secured_marks.contains(id.base_name()) && !is_isolated(member);
+        let is_known =
+            self.rule.watchdog.is_none() || may_leave_running(member.cib(), &member.me, unmanaged, is_secured);
+        self.rule == latest_rule(member) && is_known || is_idle(member)
     }
 
     /// See [`crate::node::Node::may_keep_running`].
@@ -81,6 +90,28 @@ impl WatchdogState {
             self.without_quorum.is_some_and(|since| now < since + member.cib().config.properties.dc_deadtime);
         !is_condemned && (is_present && (has_quorum(member) || has_time && is_last_online(member)) || is_idle(member))
     }
+}
+
+/// Returns `true` if a cold start knows of each unmanaged service on a node: its [mark](cib::Mark) is secured.
+pub(crate) fn may_leave_running(
+    cib: &Cib,
+    node: &NodeId,
+    unmanaged: &BTreeSet<ResourceId>,
+    is_secured: impl Fn(&ResourceId) -> bool,
+) -> bool {
+    let histories = cib.status.nodes.get(node).into_iter().flat_map(|it| &it.resources);
+    histories.filter(|(_, history)| history.may_run()).all(|(id, _)| match cib.mark(id, node) {
+        Some(_) => is_secured(id),
+        // The DC may not have reported the result of a rule yet.
+        None => !unmanaged.contains(id.base_name()) || cib.cluster().is_unmanaged(node, id),
+    })
+}
+
+/// Returns `true` if this node has lost quorum with members that have not left. They may be fencing it.
+fn is_isolated(member: &Member) -> bool {
+    let cib = member.cib();
+    let may_run = |node: &NodeId| !cib.config.is_remote(node) && !cib.status.nodes[node].has_said_goodbye;
+    !member.is_quorate() && cib.cluster().nodes_in_doubt().iter().any(may_run)
 }
 
 fn is_idle(member: &Member) -> bool {

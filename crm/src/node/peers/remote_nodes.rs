@@ -5,6 +5,7 @@ use crate::controller::ControllerOutput;
 use crate::host_check::CheckStep;
 use crate::message::RestartStep;
 use crate::node::fence::daemon_grace::RETURN_TIMEOUT;
+use crate::node::fence::self_fencing::may_leave_running;
 use crate::node::{Effect, Input, Member, RemoteEvent};
 use crate::planning::{remote_hosts, secret_access, unmanaged_at};
 use crate::remote::{FromRemote, RemoteCommand, RemoteRun, ToRemote, ViewNotice, silence_limit};
@@ -441,9 +442,11 @@ impl RemoteNodes {
             }
             let has_left = status.is_some_and(|status| status.left == Some(incarnation));
             let is_leaving = is_known && status.is_some_and(|status| status.leaving);
-            let is_emptied = is_leaving
-                && !cib.awaits_last_probes(node)
-                && cib.cluster().runs_nothing_except(node, &unmanaged_at(cib, now.wall_ms));
+            let is_emptied = is_leaving && !cib.awaits_last_probes(node) && {
+                let unmanaged = unmanaged_at(cib, now.wall_ms);
+                cib.cluster().runs_nothing_except(node, &unmanaged)
+                    && may_leave_running(cib, node, &unmanaged, |_| is_secured)
+            };
             if is_emptied && link.emptied_in != Some(view) {
                 change(RemoteChange::Emptied(incarnation));
             }

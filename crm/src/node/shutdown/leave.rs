@@ -1,6 +1,7 @@
 //! Leaving the cluster: the cluster stops the resources on this node, then the ring leaves. The time is limited: if
 //! resources cannot be stopped, the node leaves anyway with an alert, and the other nodes may fence it.
 
+use crate::node::fence::self_fencing::WatchdogState;
 use crate::node::peers::remote_nodes::RemoteNodes;
 use crate::node::{Effect, Member};
 use crate::planning::unmanaged_at;
@@ -85,6 +86,7 @@ impl LeaveProgress {
         member: &mut Member,
         now: Moment,
         remote: &RemoteNodes,
+        watchdog: &WatchdogState,
         unmanaged_then: &mut BTreeSet<ResourceId>,
     ) {
         member.clients.hold.take_if(|(_, until)| *until <= now.at);
@@ -118,9 +120,14 @@ impl LeaveProgress {
                 // A member that has just returned needs its vote to continue without this one.
                 let is_counting = cib.votes().roll().pending.is_some()
                     || cib.votes().wanted_electorate().is_some_and(|(_, grows)| grows);
+                let is_unsecured = !watchdog.may_disarm(member, &unmanaged);
                 let is_needed = empty
                     && member.is_quorate()
-                    && (is_counting || cib.needs_leaving_members() || remote.awaits_end() || !slower.is_empty());
+                    && (is_counting
+                        || is_unsecured
+                        || cib.needs_leaving_members()
+                        || remote.awaits_end()
+                        || !slower.is_empty());
                 if !(apart || empty && !is_needed && !cib.awaits_last_probes(&member.me) || late) {
                     return;
                 }

@@ -205,8 +205,10 @@ impl Scenario {
             self.shell(node, "paceline config show | grep holder && ! find /etc/paceline /var/lib/paceline/versions -type f -empty | grep .")?;
         }
         self.await_watchdogs()?;
-        // Without `softdog`, gamma has only the watchdog of q35.
-        let refused = self.apply(&WATCHDOGS.replace("softdog", "/dev/watchdog0"), "");
+        // Without `softdog`, gamma has only the watchdog of q35. Its number depends on which module was loaded first.
+        let find = "cd /sys/class/watchdog && dirname $(grep -l iTCO */identity)";
+        let q35 = wait_for("the watchdog of q35", || self.shell("gamma", find))?;
+        let refused = self.apply(&WATCHDOGS.replace("softdog", &format!("/dev/{}", q35.trim())), "");
         ensure(
             refused.as_ref().is_err_and(|text| text.contains("softdog")),
             format!("the watchdog of q35: {refused:?}"),
@@ -240,6 +242,7 @@ impl Scenario {
     }
 
     /// No watchdog can cover a pause. The copy that wakes up must end, and the other one must not notice it.
+    /// A test then ends the doubt in the watchdog.
     fn pause_with_watchdog(&self) -> Result<(), String> {
         let paused = self.await_holder(&NODES)?;
         self.machines.set_paused(paused, true)?;
@@ -250,7 +253,13 @@ impl Scenario {
         std::thread::sleep(AFTER_PAUSE * 2);
         let (old, new): (Vec<_>, Vec<_>) = self.runs().into_iter().partition(|run| run.node == paused);
         ensure(old.iter().all(|run| run.last < resumed + AFTER_PAUSE), "the old copy runs for too long")?;
-        ensure(new.len() == 1 && new[0].last + UNDISTURBED > self.began.elapsed(), "the healthy copy was interrupted")
+        ensure(new.len() == 1 && new[0].last + UNDISTURBED > self.began.elapsed(), "the healthy copy was interrupted")?;
+        self.await_nodes()?;
+        self.shell(healthy, &format!("paceline fencing test {paused} --yes"))?;
+        wait_for("the end of the doubt", || {
+            self.shell(healthy, "paceline status >/run/shown; ! grep snapshot /run/shown")
+        })?;
+        self.await_watchdogs()
     }
 
     fn pause_with_power_switch(&self) -> Result<(), String> {

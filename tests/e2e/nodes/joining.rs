@@ -184,7 +184,7 @@ fcntl.ioctl(file, 0x8004587D, struct.pack('I', 2))";
         let before = self.shell(list)?;
         let busy = if is_busy { "busy" } else { "" };
         self.shell(&format!(r#"python3 -c "$1" "$0" {busy}; umount "$0""#))?;
-        // A mount namespace of another test may keep the dead file system, and `mount` would return it for the same image.
+        // A mount namespace of another test may keep the dead file system. `mount` would return it for this image.
         self.shell(r#"cp "$0.image" "$0.copy"; mv "$0.copy" "$0.image"; mount -o loop "$0.image" "$0""#)?;
         let left = self.shell(list)?;
         if left == before { Ok(()) } else { Err(format!("a power cut after {after} changed\n{before}to\n{left}")) }
@@ -259,10 +259,18 @@ fn add_remote_node(machines: &mut Machines) -> Result<(), String> {
     expect_refusal(machines.join(&invitation, "next", "web1", WEB), "paceline cluster invite web1")?;
     machines.kill("invitation");
 
+    let trust = machines.home("beta").join("keys/trust.json");
+    let revoked_below = || {
+        let list: serde_json::Value = serde_json::from_slice(&fs::read(&trust).ok()?).ok()?;
+        list["nodes"]["web1"]["revoked_below"].as_u64()
+    };
+    let before = revoked_below();
     let mut invitation = machines.invite("alpha", &["web1"])?;
     expect_refusal(machines.join(&invitation, "next", "web2", WEB), "not for web2")?;
     machines.join(&invitation, "next", "web1", WEB)?;
-    machines.until("beta", "the revocation", |status| status.contains("web1 cannot join with its certificate"))?;
+    // The new host has a valid certificate, so the node is only offline.
+    machines
+        .until("beta", "the revocation", |status| revoked_below() > before && !status.contains("web1 cannot join"))?;
     machines.lose("web1")?;
     machines.start("next")?;
     invitation.expect_line("web1 is a remote node")?;

@@ -25,6 +25,8 @@ options! {
         failure_timeout: Duration = "failure-timeout",
         /// `tolerated-failures`: number of monitors in a row that may fail without a recovery.
         tolerated_failures: i64 = "tolerated-failures",
+        /// `pid-file`: file with the ID of a process whose end causes a monitor.
+        pid_file: String = "pid-file",
         /// `critical`: `false` if the resource must not move the resources that it is colocated with.
         critical: bool = "critical",
         /// `requires`: conditions for starting the resource.

@@ -17,7 +17,7 @@ use crm::shell::{ClientId, Moment, StopKind};
 use nix::unistd::AccessFlags;
 use resource_agents::InvocationResult;
 use resource_agents_io::{
-    InvocationRecords, RunQueue, Runner, RunnerOptions, ServiceOptions, Services, watch_pressure,
+    ExitWatcher, InvocationRecords, RunQueue, Runner, RunnerOptions, ServiceOptions, Services, watch_pressure,
 };
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -50,7 +50,7 @@ pub(crate) struct Host<K, I> {
 /// Events of a [`Host`]. Each daemon waits for them together with its own, in the order of their priority.
 pub(crate) struct HostEvents<K, I> {
     pub(crate) results: mpsc::UnboundedReceiver<(K, InvocationResult)>,
-    /// Resources that use no agent, and whose service may have changed.
+    /// Resources whose service may have changed.
     pub(crate) changed: mpsc::UnboundedReceiver<ResourceId>,
     /// Times for which the host is short of CPU time, memory or disk throughput.
     pub(crate) strained: mpsc::UnboundedReceiver<Duration>,
@@ -104,7 +104,8 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
             interrupt: signal(SignalKind::interrupt()).context("cannot listen for SIGINT")?,
             _hangup: signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?,
         };
-        let runner = RunnerOptions { env: agents_environment(local), notes: Some(notes), ..RunnerOptions::default() };
+        let (notes, exits) = (Some(notes), Some(ExitWatcher::new(changed_sender.clone())));
+        let runner = RunnerOptions { env: agents_environment(local), notes, exits, ..RunnerOptions::default() };
         let services = ServiceOptions {
             directory: socket.with_file_name("services"),
             prefix: local.container_prefix.clone(),

@@ -21,6 +21,9 @@ pub struct Advice {
     pub monitors: Vec<AdvisedMonitor>,
     /// Parameters that can change without a restart of the service.
     pub reloadable: BTreeSet<String>,
+    /// Default of the parameter that names a PID file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pid_file: Option<String>,
 }
 
 /// A recurring monitor.
@@ -41,6 +44,7 @@ impl Advice {
             timeouts: OperationName::ALL.iter().filter_map(timeout).collect(),
             monitors: advised_monitors(&metadata.actions),
             reloadable: metadata.reloadable_parameters().into_iter().map(str::to_owned).collect(),
+            pid_file: find_pid_file(metadata.parameters.iter().filter_map(|it| Some((&it.name, it.default.as_ref()?)))),
         }
     }
 
@@ -53,6 +57,12 @@ impl Advice {
         }
         self.reloadable.retain(|name| other.reloadable.contains(name));
     }
+}
+
+/// Returns the first absolute path among the parameters with names such as `pid`, `pid_file` and `named_pidfile`.
+pub fn find_pid_file<'a>(params: impl IntoIterator<Item = (&'a String, &'a String)>) -> Option<String> {
+    let is_named = |name: &str| name.to_lowercase().split(['_', '-']).any(|it| it == "pid" || it == "pidfile");
+    params.into_iter().find(|(name, value)| value.starts_with('/') && is_named(name)).map(|(_, path)| path.clone())
 }
 
 /// Returns one monitor per role. Monitors with a depth above 0 may write to a disk or query other hosts, so they run

@@ -50,7 +50,7 @@ pub fn invocation(commands: &CommandLines, operation: &Operation) -> Result<Invo
         OperationName::Start => LeftoverPolicy::Kept(operation.resource.clone()),
         OperationName::Stop => LeftoverPolicy::Ended(operation.resource.clone(), STOPPED),
         _ if operation.interval.is_none() => LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING),
-        _ => LeftoverPolicy::Followed(operation.resource.clone()),
+        _ => LeftoverPolicy::Followed(operation.resource.clone(), operation.pid_file()),
     };
     Ok(Invocation { env, lasting, ..Invocation::shell(&line, operation.timeout) })
 }

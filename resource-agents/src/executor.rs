@@ -101,6 +101,7 @@ pub enum Input {
         finished: InvocationResult,
     },
     /// The state of a service may have changed: its recurring monitors run now instead of after their interval.
+    /// Of an agent or of commands, only the monitor with the shortest interval runs.
     ServiceChanged(ResourceId),
     /// The host is short of processor time, memory or disk bandwidth. For this time, starts, stops and probes wait
     /// while many invocations run.
@@ -245,7 +246,8 @@ impl Executor {
                 }
             }
             Input::ServiceChanged(resource) => {
-                self.queues.open(&resource).monitors.values_mut().for_each(|monitor| monitor.run_soon(now));
+                let all = self.queues.open(&resource).monitors.values_mut().enumerate();
+                all.filter(|(at, it)| *at == 0 || it.has_own_events()).for_each(|(_, it)| it.run_soon(now));
             }
             Input::Strained(time) => self.strained_until = self.strained_until.max(Some(now + time)),
             Input::Wake => {}

@@ -72,7 +72,8 @@ pub enum LeftoverPolicy {
     /// Remaining processes belong to this resource.
     Kept(ResourceId),
     /// Like `Free`. Afterwards, the processes of this resource are listed again: they may have started others.
-    Followed(ResourceId),
+    /// From now on, their end is reported, and that of the process in this PID file.
+    Followed(ResourceId, Option<PathBuf>),
     /// If the invocation exits with one of these codes, the service has stopped: the remaining processes of this
     /// resource are ended.
     Ended(ResourceId, ExitCodes),

@@ -20,7 +20,7 @@ mod task;
 mod unit;
 
 pub use address::{AddressLocation, Interface, is_host_address, locate_address};
-pub use advice::{Advice, AdvisedMonitor};
+pub use advice::{Advice, AdvisedMonitor, find_pid_file};
 pub use executor::{Executor, ExecutorOptions, Input, MAX_ORDER_GAP, Output, STOP_CHECK_TIME};
 pub use invocation::{
     Exit, ExitCodes, Invocation, InvocationId, InvocationResult, LeftoverPolicy, OUTPUT_LIMIT, StartError,

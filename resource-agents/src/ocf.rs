@@ -118,7 +118,7 @@ fn leftover_policy(operation: &Operation) -> LeftoverPolicy {
         OperationName::Monitor if operation.interval.is_none() => {
             LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING)
         }
-        OperationName::Monitor => LeftoverPolicy::Followed(operation.resource.clone()),
+        OperationName::Monitor => LeftoverPolicy::Followed(operation.resource.clone(), operation.pid_file()),
         OperationName::Notify | OperationName::MigrateTo => LeftoverPolicy::Free,
     }
 }

@@ -44,6 +44,15 @@ pub struct Operation {
 }
 
 impl Operation {
+    /// Key of [`Operation::pid_file`] in `meta`.
+    pub const PID_FILE: &str = "pid_file";
+
+    /// Returns the PID file of the service, if this is a recurring monitor and the cluster knows one.
+    #[must_use]
+    pub fn pid_file(&self) -> Option<std::path::PathBuf> {
+        self.meta.get(Operation::PID_FILE).map(Into::into)
+    }
+
     /// Returns the source and target nodes if this is part of a live migration.
     #[must_use]
     pub fn migration_ends(&self) -> Option<(NodeId, NodeId)> {

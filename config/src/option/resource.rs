@@ -63,6 +63,13 @@ pub(crate) const META: &[Opt] = &[
          meanwhile. A `check` command must exit with 75 for this. See [monitors](services/monitors.md#tolerate-failed-monitors).",
     ),
     Opt::new(
+        "pid-file",
+        ValueKind::Text,
+        OptionDefault::Unset("the file that a parameter such as `pid` or `pidfile` names"),
+        "Absolute path of the PID file of a service with an OCF agent or with commands. When this process ends, the \
+         monitor runs at once. See [monitors](services/monitors.md#when-a-process-ends).",
+    ),
+    Opt::new(
         "critical",
         ValueKind::Bool,
         OptionDefault::Bool(true),
@@ -334,7 +341,8 @@ const MONITOR: Opt = Opt::new(
     duration_between(10, YEAR),
     OptionDefault::Unset(
         "for OCF agents, the interval in the agent's metadata; 10s for other resources. Most state changes of systemd \
-         units, addresses, and resources with `run` or `image` are also detected immediately",
+         units, addresses, and resources with `run` or `image` are also detected immediately, as is the end of a \
+         process",
     ),
     "Monitor interval. Short for `operations = [{ name = \"monitor\", interval = ... }]`.",
 )

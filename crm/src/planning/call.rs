@@ -5,7 +5,7 @@ use super::{Situation, notify};
 use cib::{Activity, Definition, History};
 use config::{NodeId, OperationName, ResourceId};
 use notify::NotificationData;
-use resource_agents::{LastSeen, Operation, Outcome};
+use resource_agents::{LastSeen, Operation, Outcome, find_pid_file};
 use scheduler::facts::{Facts, digest, operation};
 use scheduler::graph::Carrier;
 use scheduler::index::{NodeIx, ResourceIx};
@@ -134,6 +134,11 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         };
         if name == OperationName::Stop {
             operation.last_seen = history.map(|it| it.last_seen).unwrap_or_default();
+        }
+        if interval.is_some() {
+            let named = resource.meta_attributes.pid_file.clone().or_else(|| find_pid_file(&operation.params));
+            let path = named.or_else(|| self.situation.cib.status.advice.of(&operation.agent)?.pid_file.clone());
+            operation.meta.extend(path.map(|it| (Operation::PID_FILE.to_owned(), it)));
         }
         Ok((operation, fingerprint))
     }

@@ -24,6 +24,6 @@ pub use program::find_own_program;
 pub use secret::{UsedSecret, provide_secrets};
 pub use secret_key::SecretKey;
 pub use service::{
-    EscapedProcesses, NetworkManager, ProcessIdentity, ServiceOptions, Services, docker_wrapper, image_command,
-    program_directories,
+    EscapedProcesses, ExitWatcher, NetworkManager, ProcessIdentity, ServiceOptions, Services, docker_wrapper,
+    image_command, program_directories,
 };

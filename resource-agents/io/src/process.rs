@@ -8,8 +8,8 @@ use crate::leftover::{InvocationRecords, LeftoverError, MARK, invocation_process
 use crate::program::{self, Context};
 use crate::scan::is_program;
 use crate::secret::Secrets;
-use crate::service::EscapedProcesses;
 use crate::service::cgroup::{ServiceGroup, create_group};
+use crate::service::{EscapedProcesses, ExitWatcher};
 use crate::tail::OutputTail;
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
@@ -58,11 +58,13 @@ pub struct RunnerOptions {
     pub limit: usize,
     /// Records of running invocations, with which a restarted daemon ends those that its predecessor left running.
     pub notes: Option<InvocationRecords>,
+    /// Watcher for the processes of monitored resources. It needs `notes`.
+    pub exits: Option<ExitWatcher>,
 }
 
 impl Default for RunnerOptions {
     fn default() -> RunnerOptions {
-        RunnerOptions { env: BTreeMap::new(), limit: 256, notes: None }
+        RunnerOptions { env: BTreeMap::new(), limit: 256, notes: None, exits: None }
     }
 }
 
@@ -255,6 +257,11 @@ async fn run_recorded(
         Some((group_mark(notes.directory(), resource), EscapedProcesses::new(notes.directory(), resource)))
     };
     let open = |resource| identify(resource).map(|(mark, escaped)| ServiceGroup::named(mark, escaped));
+    match (&options.exits, &lasting) {
+        (Some(exits), LeftoverPolicy::Kept(resource) | LeftoverPolicy::Ended(resource, _)) => exits.forget(resource),
+        (Some(exits), LeftoverPolicy::Followed(resource, file)) => exits.watch(resource, file, || open(resource)).await,
+        _ => {}
+    }
     let group = match &lasting {
         // Without this check, the shell would hide why a program cannot be started.
         LeftoverPolicy::Kept(resource) if is_program(&invocation.program) => match open(resource) {
@@ -285,7 +292,7 @@ async fn run_recorded(
                 finished.exit = Exit::Reported(Outcome::Error, why);
             }
         }
-        LeftoverPolicy::Followed(resource) => {
+        LeftoverPolicy::Followed(resource, _) => {
             if let Some((mark, escaped)) = identify(resource).filter(|(_, escaped)| escaped.exists()) {
                 ServiceGroup::named(mark, escaped).order_scopes().await;
             }

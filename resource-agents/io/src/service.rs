@@ -13,6 +13,7 @@ mod container_scope;
 mod container_secret;
 mod docker_wrapper;
 mod escaped;
+mod exits;
 mod neighbours;
 mod network_manager;
 mod output;
@@ -27,6 +28,7 @@ pub(crate) use container::container_name;
 pub use container::{image_command, program_directories};
 pub use docker_wrapper::docker_wrapper;
 pub use escaped::EscapedProcesses;
+pub use exits::ExitWatcher;
 pub use network_manager::NetworkManager;
 pub use process_identity::ProcessIdentity;
 

@@ -6,6 +6,7 @@
 mod containers;
 mod debian;
 mod executor;
+mod exits;
 mod hostile;
 mod node;
 mod processes;

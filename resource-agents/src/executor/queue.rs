@@ -5,7 +5,7 @@ use crate::invocation::InvocationId;
 use crate::operation::{Operation, OrderId};
 use crate::outcome::Outcome;
 use crate::reason::single_line;
-use config::OperationName;
+use config::{AgentRef, OperationName};
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
@@ -82,7 +82,7 @@ impl RecurringMonitor {
             _ => return None,
         };
         if !matches!(outcome, Outcome::Error | Outcome::TimedOut) {
-            self.failures = (outcome.meets(expect) && !self.changed).then_some(0);
+            self.failures = (outcome.meets(expect) && !(self.changed && self.has_own_events())).then_some(0);
             return None;
         }
         self.failures = self.failures.map(|it| it + 1).filter(|it| *it <= limit);
@@ -91,18 +91,30 @@ impl RecurringMonitor {
         Some(Verdict::new(degraded, Some(reason)))
     }
 
+    /// Returns `true` if events come from the service itself. Otherwise they only show that some process has ended.
+    pub(super) fn has_own_events(&self) -> bool {
+        matches!(self.operation.agent, AgentRef::Service(_))
+    }
+
+    /// Returns `true` if an event causes a run. The processes of a failed service end one after the other, and further
+    /// runs would count this failure again.
+    fn follows_events(&self) -> bool {
+        self.has_own_events() || self.last.is_some_and(|it| it.meets(self.operation.expect))
+    }
+
     /// Makes the monitor run as soon as possible. After an event of the service itself, no failure is tolerated.
     pub(super) fn run_soon(&mut self, now: Instant) {
-        self.failures = None;
-        match &mut self.due {
-            Some(due) => *due = now.min(*due),
+        self.failures = self.failures.filter(|_| !self.has_own_events());
+        match self.due {
+            Some(due) if self.follows_events() => self.due = Some(now.min(due)),
+            Some(_) => {}
             None => self.changed = true,
         }
     }
 
     /// Schedules the next run after the end of a run.
     pub(super) fn schedule_next(&mut self, now: Instant, interval: Duration) {
-        let pause = if std::mem::take(&mut self.changed) { Duration::ZERO } else { interval };
+        let pause = if std::mem::take(&mut self.changed) && self.follows_events() { Duration::ZERO } else { interval };
         self.due = Some(now + pause);
     }
 }
@@ -165,7 +177,7 @@ impl Queue {
             monitor.failures = old.failures.filter(|_| old.operation.expect == monitor.operation.expect);
             if old.due.is_none() {
                 if old.operation == monitor.operation {
-                    monitor.due = None;
+                    (monitor.due, monitor.changed) = (None, old.changed);
                 } else {
                     added.drop_running = true;
                 }

@@ -705,8 +705,51 @@ fn only_unclear_failures_of_a_service_that_ran_are_tolerated() {
     scenario.exits(1, 0);
     scenario.perform(2, Operation { tolerated_failures: Some(2), ..probe("web") });
     assert_eq!(scenario.exits(2, 1), ["report 2 web monitor error"]);
-    scenario.step(Input::ServiceChanged(probe("web").resource));
-    assert_eq!(scenario.exits(3, 1), ["report - web monitor error"]);
+}
+
+#[test]
+fn only_an_event_of_the_service_itself_ends_the_tolerance() {
+    let unit = AgentRef::Service(Service::Unit("nginx.service".to_owned()));
+    for (agent, report) in [(unit, "report - web monitor error"), (probe("web").agent, "report - web monitor degraded")]
+    {
+        let event = Input::ServiceChanged(probe("web").resource);
+        let finished = ended(Exit::Reported(Outcome::Ok, String::new()));
+        let result = Input::InvocationDone { invocation: InvocationId(1), finished };
+        for inputs in [[event.clone(), result.clone()], [result, event]] {
+            let mut scenario = Scenario::new(4);
+            scenario.perform(1, Operation { tolerated_failures: Some(2), agent: agent.clone(), ..monitor("web") });
+            for input in inputs {
+                scenario.step(input);
+            }
+            assert_eq!(scenario.done(2, Exit::Reported(Outcome::Error, String::new())), [report]);
+        }
+    }
+}
+
+#[test]
+fn the_end_of_a_process_runs_one_monitor_until_it_fails_or_a_stop_begins() {
+    let ended = || Input::ServiceChanged(probe("web").resource);
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, monitor("web"));
+    scenario.perform(2, Operation { interval: Some(INTERVAL * 100), ..monitor("web") });
+    scenario.exits(1, 0);
+    scenario.exits(2, 0);
+    assert_eq!(scenario.step(ended()), ["start 3 web monitor"]);
+    assert_eq!(scenario.exits(3, 0), [""; 0], "the slow monitor keeps its interval");
+    assert_eq!(scenario.step(ended()), ["start 4 web monitor"]);
+    assert_eq!(scenario.step(ended()), [""; 0]);
+    assert_eq!(scenario.exits(4, 1), ["report - web monitor error"]);
+    assert_eq!(scenario.step(ended()), [""; 0], "one crash is one failure");
+
+    for name in [OperationName::Stop, OperationName::Demote, OperationName::MigrateTo] {
+        let mut scenario = Scenario::new(4);
+        scenario.perform(1, monitor("web"));
+        scenario.exits(1, 0);
+        scenario.perform(2, operation("web", name, None));
+        assert_eq!(scenario.step(ended()), [""; 0]);
+        assert_eq!(scenario.exits(2, 0), [format!("report 2 web {} ok", name.as_str())]);
+        assert_eq!(scenario.step(ended()), [""; 0]);
+    }
 }
 
 #[test]

@@ -18,12 +18,13 @@ const fn option(name: &'static str, peer: &'static str, values: &'static [&'stat
 }
 
 /// All meta attributes that are drawn.
-pub(crate) const META: [DrawnOption; 13] = [
+pub(crate) const META: [DrawnOption; 14] = [
     option("stickiness", "resource-stickiness", &["1", "7", "100"]),
     option("priority", "priority", &["0", "3", "10"]),
     option("migration-threshold", "migration-threshold", &["4", "1000"]),
     option("failure-timeout", "failure-timeout", &["\"1m\"", "\"1h\""]),
     option("tolerated-failures", "tolerated-failures", &["0", "1"]),
+    option("pid-file", "pid-file", &["\"/run/none.pid\""]),
     option("critical", "critical", &["true", "false"]),
     option("requires", "requires", &["\"fencing\""]),
     option("multiple-active", "multiple-active", &["\"stop-start\"", "\"stop-unexpected\"", "\"stop-only\""]),

@@ -111,3 +111,22 @@ fn what_an_agent_takes_over_needs_no_restart() {
     assert_eq!(apply("ip = 2, level = 3"), (2, 1, 2));
     assert_eq!(apply("ip = 2, level = 4"), (3, 1, 2));
 }
+
+#[test]
+fn a_monitor_has_the_pid_file_of_the_option_of_a_parameter_or_of_the_metadata() {
+    let mut cluster = Cluster::new(THREE, &file(THREE, ""));
+    cluster.agents_metadata = r#"<resource-agent name="Dummy"><parameters>
+<parameter name="pidfile_name"><content type="string" default="relative.pid"/></parameter>
+<parameter name="rapid"><content type="string" default="/other"/></parameter>
+<parameter name="pid_file"><content type="string" default="/default"/></parameter></parameters>
+<actions><action name="monitor" interval="10s"/></actions></resource-agent>"#;
+    cluster.join(&[THREE]);
+    let named = web("pid_file = \"/parameter\"");
+    for (text, path) in [(web(""), "/default"), (named.clone(), "/parameter"), (named + "pid-file = \"/own\"", "/own")]
+    {
+        cluster.pass(Duration::from_secs(5));
+        cluster.change_file("alpha", &text);
+        cluster.pass(Duration::from_secs(20));
+        assert_eq!(cluster.calls["check web"]["OCF_RESKEY_CRM_meta_pid_file"], path);
+    }
+}

@@ -255,6 +255,7 @@ fn record() -> String {
                 timeouts: [(OperationName::Start, Duration::from_secs(20))].into(),
                 monitors: vec![AdvisedMonitor { interval: Duration::from_secs(10), promoted: Some(true) }],
                 reloadable: ["state".to_owned()].into(),
+                pid_file: None,
             }),
         },
         CibChange::Checked {

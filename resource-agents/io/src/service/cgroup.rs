@@ -136,11 +136,21 @@ impl ServiceGroup {
 
     /// Returns the living processes of the group that can be listed.
     fn members(&self) -> Vec<ProcessIdentity> {
-        let inside = match &self.directory {
+        let inside = self.inner_members();
+        [self.record_escaped(), inside].concat()
+    }
+
+    /// Like [`ServiceGroup::members`], but writes no record. So it may run next to an invocation of the resource.
+    pub(super) fn find_members(&self) -> Vec<ProcessIdentity> {
+        let inside = self.inner_members();
+        [self.escaped.find(&inside.iter().map(|it| it.pid).collect()), inside].concat()
+    }
+
+    fn inner_members(&self) -> Vec<ProcessIdentity> {
+        match &self.directory {
             Some(directory) => group_pids(directory).into_iter().filter_map(ProcessIdentity::find).collect(),
             None => marked_processes(MARK, &BTreeSet::from([self.mark.clone()])),
-        };
-        self.record_escaped().into_iter().chain(inside).collect()
+        }
     }
 
     /// Returns the PIDs of the first processes for a message; `None` only if the group is empty.

@@ -2,8 +2,10 @@
 //! while the steps of `scenario` disturb the cluster.
 
 pub mod bench;
+mod calls;
 mod catalog;
 mod cluster;
+mod connections;
 mod manager;
 mod scenario;
 mod shutdown;
@@ -29,6 +31,9 @@ const STACK: &str = "stack.toml";
 /// Runs all steps with paceline. No acknowledged write may be lost, and no healthy node may be fenced.
 pub fn test(stack: &'static Stack) -> Result<(), String> {
     let mut scenario = Scenario::start(stack, Manager::Paceline)?;
+    if stack.name == PAF.name {
+        connections::count_extra_monitors(&scenario.cluster)?;
+    }
     let shutdown = (!stack.shutdown.is_empty()).then_some(Step::Shutdown);
     for step in shutdown.into_iter().chain(Step::ALL) {
         let outcome = scenario.run(step)?;

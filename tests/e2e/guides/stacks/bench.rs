@@ -1,20 +1,28 @@
 //! Runs the scenario with paceline and with Pacemaker, and prints a Markdown table.
 //!
 //! ```text
-//! e2e stacks [NAME...] [--no-peer | --only-peer]
+//! e2e stacks [NAME...] [--no-peer | --only-peer] [--kills]
 //! ```
+//!
+//! With `--kills`, it only kills the service several times, and measures how soon the recovery begins.
 
+use super::calls;
 use super::catalog::{self, Stack, Usage};
 use super::manager::Manager;
 use super::scenario::{Scenario, Step};
 use std::process::ExitCode;
 
+/// Number of kills for each stack and manager with `--kills`.
+const KILLS: u32 = 5;
+
 /// Runs `e2e stacks`. Fails if paceline does not pass a step.
 pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
     let (mut stacks, mut managers) = (Vec::new(), vec![Manager::Paceline, Manager::Pacemaker]);
+    let mut only_kills = false;
     for word in words {
         match (word.as_str(), catalog::ALL.into_iter().find(|stack| stack.name == word)) {
             (_, Some(stack)) => stacks.push(stack),
+            ("--kills", _) => only_kills = true,
             ("--no-peer", _) => managers = vec![Manager::Paceline],
             ("--only-peer", _) => managers = vec![Manager::Pacemaker],
             _ => {
@@ -24,7 +32,11 @@ pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
         }
     }
     if stacks.is_empty() {
-        stacks = catalog::ALL.to_vec();
+        let with_agents = [&catalog::REDIS, &catalog::GALERA, &catalog::PAF, &catalog::GUEST];
+        stacks = if only_kills { with_agents.to_vec() } else { catalog::ALL.to_vec() };
+    }
+    if only_kills {
+        return compare_kills(&stacks, &managers);
     }
     let mut table = format!("| stack | manager | {} | lost writes |\n", Step::ALL.map(Step::name).join(" | "));
     table += &format!("|{}\n", "---|".repeat(Step::ALL.len() + 3));
@@ -40,6 +52,41 @@ pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
     }
     println!("\n{table}");
     result
+}
+
+/// Prints the mean times after a kill. Fails if one cannot be measured.
+fn compare_kills(stacks: &[&'static Stack], managers: &[Manager]) -> ExitCode {
+    let mut table =
+        "| stack | manager | monitor begins | recovery begins | outage |\n|---|---|---|---|---|\n".to_owned();
+    let mut result = ExitCode::SUCCESS;
+    for &stack in stacks {
+        for &manager in managers {
+            let cells = time_kills(stack, manager).map(format_times).unwrap_or_else(|error| {
+                println!("{} with {}: {error}", stack.heading, manager.name());
+                result = ExitCode::FAILURE;
+                ["not measured"; 3].join(" | ")
+            });
+            table += &format!("| {} | {} | {cells} |\n", stack.heading, manager.name());
+        }
+    }
+    println!("\nSeconds, mean of {KILLS} kills:\n\n{table}");
+    result
+}
+
+/// Returns the means of [`Scenario::time_kill`].
+fn time_kills(stack: &'static Stack, manager: Manager) -> Result<[f64; 3], String> {
+    let (mut scenario, mut means) = (Scenario::start(stack, manager)?, [0.0; 3]);
+    calls::record(&scenario.cluster)?;
+    for _ in 0..KILLS {
+        let times = scenario.time_kill()?;
+        println!("monitor begins | recovery begins | outage: {}", format_times(times));
+        means.iter_mut().zip(times).for_each(|(mean, time)| *mean += time / f64::from(KILLS));
+    }
+    Ok(means)
+}
+
+fn format_times([monitor, recovery, outage]: [f64; 3]) -> String {
+    format!("{monitor:.3} | {recovery:.3} | {outage:.1}")
 }
 
 /// Returns the cells of a row, and `true` if all outcomes are acceptable. If the cluster does not recover from a step,

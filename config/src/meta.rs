@@ -51,7 +51,7 @@ options! {
         clone_min: i64 = "clone-min",
         /// `max-unavailable`: number of instances that may be down at the same time while a change restarts the clone.
         max_unavailable: i64 = "max-unavailable",
-        /// `min-healthy-time`: time for which an instance must run with a new definition before the next one follows.
+        /// `min-healthy-time`: time for which the service must stay healthy until its start has succeeded.
         min_healthy_time: Duration = "min-healthy-time",
         /// `on-roll-out-failure`: reaction if an instance fails while a change restarts the clone.
         on_roll_out_failure: RollOutFailure = "on-roll-out-failure",

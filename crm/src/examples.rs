@@ -28,6 +28,7 @@ pub(crate) fn start(place: &str) -> Operation {
         is_recovery: false,
         last_seen: Default::default(),
         tolerated_failures: None,
+        extra_run: None,
         meta: BTreeMap::new(),
     }
 }

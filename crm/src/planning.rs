@@ -13,6 +13,7 @@ mod dependency;
 mod edge;
 pub(crate) mod effects;
 mod guest;
+mod healthy_time;
 mod hold;
 mod instances;
 mod jobs;
@@ -35,7 +36,8 @@ mod validation;
 
 pub(crate) use call::build_single_call;
 pub(crate) use dependency::{unwanted_services, wants_promotion};
-pub(crate) use instances::{CloneState, Instance, compare_definitions, min_healthy_ms, read_clones};
+pub(crate) use healthy_time::min_healthy_ms;
+pub(crate) use instances::{CloneState, Instance, compare_definitions, read_clones};
 pub(crate) use secret_access::{remote_hosts, secret_access};
 pub(crate) use settings::{Settings, settings_at, unmanaged_at};
 pub(crate) use ticket::{frozen_at, possibly_frozen, unverified_ticket_risks};

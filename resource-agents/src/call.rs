@@ -208,6 +208,7 @@ mod tests {
             is_recovery: false,
             last_seen: Default::default(),
             tolerated_failures: None,
+            extra_run: None,
             meta: std::collections::BTreeMap::new(),
         }
     }

@@ -184,6 +184,7 @@ mod tests {
             is_recovery: false,
             last_seen: Default::default(),
             tolerated_failures: None,
+            extra_run: None,
             meta: BTreeMap::new(),
         }
     }

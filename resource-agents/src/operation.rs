@@ -38,6 +38,9 @@ pub struct Operation {
     /// Number of runs of a recurring monitor that may fail in a row before the failure is reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tolerated_failures: Option<u32>,
+    /// Time after the order of a recurring monitor at which it runs regardless of its interval: `min-healthy-time`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub extra_run: Option<Duration>,
     /// For a stop: what the cluster knows about the service. It decides whether a check can excuse a failed stop.
     #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
     pub last_seen: LastSeen,

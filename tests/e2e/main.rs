@@ -35,7 +35,7 @@ use postgresql::{faults, guide, hostile, tls};
 use random::{chaos, drawn};
 use services::{
     agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ocf_contract, ownership,
-    planned_work, racks, renamed, replicas, replication, site, systemd,
+    planned_work, racks, renamed, replicas, replication, site, starts, systemd,
 };
 use std::process::ExitCode;
 
@@ -242,6 +242,9 @@ fn untimed_tests() -> Vec<Test> {
         ("edit: an old copy of the cluster file", Needs::Time, edit::old_copy),
         ("edit: several resources and tags", Needs::Time, edit::several_resources),
         ("racks: loss and rebalance", Needs::Nothing, racks::loss_and_rebalance),
+        ("starts: --wait observes them", Needs::Nothing, starts::wait_observes),
+        ("starts: a restart of a clone pauses", Needs::Nothing, starts::restart_of_a_clone_pauses),
+        ("starts: the default time, with a long monitor", Needs::Time, starts::default_time),
         ("monitors: tolerated failures", Needs::Time, operator::tolerated_failures),
         ("monitors: a start by hand without its check", Needs::Time, operator::start_by_hand),
         ("operator: other parameters by hand", Needs::Time, operator::start_by_hand_with_other_parameters),

@@ -17,4 +17,5 @@ pub mod renamed;
 pub mod replicas;
 pub mod replication;
 pub mod site;
+pub mod starts;
 pub mod systemd;

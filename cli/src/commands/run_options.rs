@@ -18,7 +18,7 @@ pub(crate) struct RunOptions {
     /// Only show what would be done; fail if it would be refused
     #[arg(long)]
     pub(super) dry_run: bool,
-    /// Wait until the cluster is idle
+    /// Wait until the cluster is idle, and new services have stayed healthy
     #[arg(long)]
     pub(super) wait: bool,
     /// Do not ask for confirmation

@@ -1,10 +1,13 @@
-//! Checks the result of a change for `--wait`: waits until the cluster is idle, then checks the status.
+//! Checks the result of a change for `--wait`: waits until the cluster is idle, checks the status, and
+//! observes the services that have started.
 
 use super::{Context, WAIT_TIMEOUT};
 pub(super) use api::ExpectedResult;
 use api::control::EventQuery;
-use api::summary::{ClusterActivity, ResourceSummary, Summary};
+use api::summary::{ClusterActivity, InstanceSummary, ResourceSummary, Summary};
 use client::{Client, Failure, running_situation, wall_ms};
+use config::ResourceId;
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 /// Timeout for the local node to join the cluster.
@@ -18,6 +21,9 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Time after the start of its instances in which a clone must be promoted.
 const PROMOTION_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Interval between checks of the services that have started.
+const OBSERVATION_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Maximum number of problems to report.
 const MAX_PROBLEMS: usize = 10;
@@ -35,7 +41,7 @@ pub(super) fn request_status_once_joined(client: &mut Client) -> Result<Summary,
     }
 }
 
-/// Waits until the cluster is idle, then checks the result. `before` is the status before the change.
+/// Waits until the cluster is idle and the starts have succeeded. `before` is the status before the change.
 ///
 /// # Errors
 /// Also fails if the result is not as expected, with one cause for each problem.
@@ -46,22 +52,90 @@ pub(super) fn wait_and_check(
     before: &Summary,
 ) -> Result<(), Failure> {
     client.reply_timeout = client::BUSY_REPLY_TIMEOUT;
-    follow_procedures(client, context)?;
-    let after = await_promotions(client, context, |after| expected.differences(before, after).is_empty())?;
-    let mut complaints = expected.differences(before, &after);
-    if let ExpectedResult::Unused(ticket) = expected {
-        complaints.extend(super::ticket::remaining_users(&running_situation(client)?, &after, ticket));
-    }
-    if complaints.is_empty() {
-        context.output.line("the cluster is idle");
-        return Ok(());
-    }
+    let began = Instant::now();
+    let complaints = loop {
+        follow_procedures(client, context)?;
+        let after = await_promotions(client, context, |after| expected.differences(before, after).is_empty())?;
+        let mut complaints = expected.differences(before, &after);
+        if let ExpectedResult::Unused(ticket) = expected {
+            complaints.extend(super::ticket::remaining_users(&running_situation(client)?, &after, ticket));
+        }
+        if !complaints.is_empty() {
+            break complaints;
+        }
+        if observe_starts(client, context, &expected.observed(before, &after), (before, began), Duration::MAX)? {
+            context.output.line("the cluster is idle");
+            return Ok(());
+        }
+    };
     let more = complaints.len().saturating_sub(MAX_PROBLEMS);
     let shown = complaints.into_iter().take(MAX_PROBLEMS);
     let failure = Failure::refused("the cluster is idle, but the result is not as requested");
     let failure = shown.fold(failure, |failure, complaint| failure.because(complaint));
     let failure = if more > 0 { failure.because(format!("{more} more")) } else { failure };
     Err(failure.hint("see: paceline status; for the reasons: paceline explain RESOURCE"))
+}
+
+/// Waits until the cluster is idle, and all starts have succeeded.
+pub(super) fn await_rest(client: &mut Client, context: &Context<'_>, timeout: Duration) -> Result<(), Failure> {
+    let began = Instant::now();
+    loop {
+        client.wait_idle(timeout.saturating_sub(began.elapsed()))?;
+        let idle = client.request_status()?;
+        let is_new = |it: &&ResourceSummary| it.instances.iter().any(|it| it.unproven_ms(wall_ms()) > 0);
+        let new = Vec::from_iter(idle.resources.iter().filter(is_new));
+        if new.is_empty() || observe_starts(client, context, &new, (&idle, began), timeout)? {
+            return Ok(());
+        }
+    }
+}
+
+/// Waits until the starts of `resources` have succeeded. Returns `false` if an instance has changed without a failure,
+/// as with the loss of its node. `before` is the status at the time `began`, from which `timeout` counts.
+///
+/// # Errors
+/// Fails as soon as one of them has a new failure.
+fn observe_starts(
+    client: &mut Client,
+    context: &Context<'_>,
+    resources: &[&ResourceSummary],
+    (before, began): (&Summary, Instant),
+    timeout: Duration,
+) -> Result<bool, Failure> {
+    let has = |status: &Summary, name: &ResourceId, one: &InstanceSummary| {
+        let mut all = status.resources.iter().filter(|it| it.name == *name).flat_map(|it| &it.instances);
+        all.any(|it| (&it.node, it.since_ms) == (&one.node, one.since_ms))
+    };
+    let (waited, mut starts) = (began.elapsed(), Vec::new());
+    for (name, one) in resources.iter().flat_map(|it| it.instances.iter().map(|one| (&it.name, one))) {
+        // A new instance is not older than the command, even if the clock of its node is behind.
+        let latest_ms = one.since_ms.filter(|_| !has(before, name, one)).map(|it| it + config::to_millis(waited));
+        let left = Duration::from_millis(one.unproven_ms(wall_ms().min(latest_ms.unwrap_or(u64::MAX))));
+        starts.extend((!left.is_zero()).then_some((name, one, left)));
+    }
+    let left = starts.iter().map(|it| it.2).max().unwrap_or_default();
+    let names = api::join_names(BTreeSet::from_iter(starts.iter().map(|it| it.0)));
+    if !starts.is_empty() {
+        context
+            .output
+            .note(&format!("observing {names} for {} s (`min-healthy-time`)", left.as_millis().div_ceil(1000)));
+    }
+    loop {
+        let (elapsed, now) = (began.elapsed(), client.request_status()?);
+        let is_observed = |name: &ResourceId| resources.iter().any(|it| it.name.as_str() == name.base_name());
+        if let Some(it) = now.failures_since(before).find(|it| is_observed(&it.resource)) {
+            let hint = format!("see: {}", it.log_command.as_deref().unwrap_or("paceline status"));
+            return Err(Failure::refused(format!("{} did not stay healthy", it.resource)).because(it).hint(hint));
+        }
+        let is_unchanged = starts.iter().all(|(name, one, _)| has(&now, name, one));
+        if !is_unchanged || elapsed >= waited + left {
+            return Ok(is_unchanged);
+        }
+        if elapsed >= timeout {
+            return Err(Failure::refused(format!("timeout while observing {names}")).hint("use a longer --timeout"));
+        }
+        std::thread::sleep(OBSERVATION_INTERVAL);
+    }
 }
 
 /// Returns the status of the idle cluster. Some agents set their first promotion score only in a later monitor, so this

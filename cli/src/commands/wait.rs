@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// State to wait for, as in `status --json`: `db started`, `db promoted on beta`, `beta online` [default: the
-    /// cluster is idle]
+    /// cluster is idle, and all starts have succeeded]
     #[arg(value_name = "CONDITION")]
     condition: Vec<String>,
     /// Maximum time to wait, such as 30s or 5m
@@ -20,7 +20,7 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     if args.condition.is_empty() {
-        context.connect()?.wait_idle(args.timeout)?;
+        super::settle::await_rest(&mut context.connect()?, context, args.timeout)?;
         context.output.line("the cluster is idle");
         return Ok(());
     }

@@ -70,6 +70,13 @@ pub(crate) const META: &[Opt] = &[
          monitor runs at once. See [monitors](services/monitors.md#when-a-process-ends).",
     ),
     Opt::new(
+        "min-healthy-time",
+        duration_between(0, YEAR),
+        OptionDefault::Unset("10s, plus the time of `tolerated-failures`"),
+        "Time for which the service must stay healthy until [its start has succeeded](services/change.md#when-a-start-has-succeeded). \
+         Roll-outs and `--wait` wait for this; dependent resources do not.",
+    ),
+    Opt::new(
         "critical",
         ValueKind::Bool,
         OptionDefault::Bool(true),
@@ -186,14 +193,6 @@ const SPREAD: Opt = Opt::new(
     OptionDefault::Unset("none"),
     "Node attribute, such as `\"rack\"`. An instance starts on a node whose value has the fewest instances. Running \
      instances stay until `resource rebalance`. Each node that may run an instance must have the attribute.",
-);
-
-const MIN_HEALTHY_TIME: Opt = Opt::new(
-    "min-healthy-time",
-    duration_between(0, YEAR),
-    OptionDefault::Unset("10s, or until the next monitor if that is later"),
-    "Time for which an instance must run with a new definition before the next one gets it. A failure counts only if it \
-     is noticed, so this should be longer than the interval of the monitor.",
 );
 
 const ON_ROLL_OUT_FAILURE: Opt = Opt::new(
@@ -464,7 +463,6 @@ pub(crate) static RESOURCE: Section = Section {
         REPLICAS[2],
         REPLICAS[3],
         INSTANCES[6],
-        MIN_HEALTHY_TIME,
         ON_ROLL_OUT_FAILURE,
         SPREAD,
         MONITOR,
@@ -526,7 +524,6 @@ pub(crate) static CLONE: Section = Section {
         INSTANCES[4],
         INSTANCES[5],
         INSTANCES[6],
-        MIN_HEALTHY_TIME,
         ON_ROLL_OUT_FAILURE,
         SPREAD,
         INSTANCES[7],

@@ -16,7 +16,7 @@ use std::net::{IpAddr, Ipv4Addr};
 const COMMAND_LINES: [&str; 3] = ["start", "stop", "check"];
 
 /// Options that are valid only together with one of the options listed for them.
-const DEPENDENT_OPTIONS: [(&str, &[&str]); 14] = [
+const DEPENDENT_OPTIONS: [(&str, &[&str]); 13] = [
     ("user", &["run"]),
     ("env", &["run", "image"]),
     ("ports", &["image"]),
@@ -28,7 +28,6 @@ const DEPENDENT_OPTIONS: [(&str, &[&str]); 14] = [
     ("replicas-per-node", &["replicas"]),
     ("promoted-max", &["replicas"]),
     ("max-unavailable", &["replicas"]),
-    ("min-healthy-time", &["replicas"]),
     ("on-roll-out-failure", &["replicas"]),
     ("spread", &["replicas"]),
 ];

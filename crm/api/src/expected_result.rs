@@ -77,6 +77,30 @@ impl ExpectedResult {
         all
     }
 
+    /// Returns the resources whose starts must succeed: those that the command names, and those that have changed with
+    /// it. The recovery from an earlier failure is not its effect.
+    #[must_use]
+    pub fn observed<'s>(&self, before: &Summary, after: &'s Summary) -> Vec<&'s ResourceSummary> {
+        let is_observed = |now: &&ResourceSummary| {
+            let old = before.resources.iter().find(|old| old.name == now.name);
+            let mut earlier = before.failures.iter().filter(|it| {
+                it.resource.base_name() == now.name.as_str() && (now.nodes.is_empty() || now.nodes.contains(&it.node))
+            });
+            let is_kept = |it: &FailureSummary| after.failures.iter().any(|now| now.is_of_same_instance(it));
+            self.names(now)
+                || old.is_none_or(|old| old.since_ms != now.since_ms || old.nodes != now.nodes)
+                    && !earlier.any(|it| !it.is_over && is_kept(it))
+        };
+        after.resources.iter().filter(is_observed).collect()
+    }
+
+    fn names(&self, resource: &ResourceSummary) -> bool {
+        match self {
+            Self::Each(results) => results.iter().any(|it| it.names(resource)),
+            _ => self.requires(resource) || self.subject().is_some_and(|name| resource.has_name(name)),
+        }
+    }
+
     /// Returns the only resource, group or clone that matters, if there is one.
     fn subject(&self) -> Option<&ResourceId> {
         match self {
@@ -104,16 +128,10 @@ impl ExpectedResult {
     }
 
     fn new_failures(&self, before: &Summary, after: &Summary) -> Vec<String> {
-        let is_new = |failure: &&FailureSummary| {
-            let old = before.failures.iter().find(|old| old.resource == failure.resource && old.node == failure.node);
-            old.is_none_or(|old| failure.count > old.count || failure.wall_ms > old.wall_ms)
-        };
         let about =
             BTreeSet::from_iter(after.resources.iter().filter(|it| self.is_about(it)).map(|it| it.name.as_str()));
         after
-            .failures
-            .iter()
-            .filter(is_new)
+            .failures_since(before)
             .filter(|it| about.contains(it.resource.base_name()))
             .map(ToString::to_string)
             .collect()

@@ -299,6 +299,22 @@ pub struct FailureSummary {
     pub log_command: Option<String>,
 }
 
+impl Summary {
+    /// Returns the failures that an earlier status does not have.
+    pub fn failures_since<'s>(&'s self, before: &'s Summary) -> impl Iterator<Item = &'s FailureSummary> {
+        self.failures.iter().filter(|now| {
+            let old = before.failures.iter().find(|old| old.is_of_same_instance(now));
+            old.is_none_or(|old| now.count > old.count || now.wall_ms > old.wall_ms)
+        })
+    }
+}
+
+impl FailureSummary {
+    pub(crate) fn is_of_same_instance(&self, other: &FailureSummary) -> bool {
+        self.resource == other.resource && self.node == other.node
+    }
+}
+
 impl std::fmt::Display for FailureSummary {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{} failed on {}: {}", self.resource, self.node, self.last)

@@ -40,8 +40,6 @@ pub struct RollOut {
     pub instances: usize,
     /// Stage of the turn.
     pub stage: RollOutStage,
-    /// `true` if the turn needs no observation, because the definition has run before.
-    pub is_proven: bool,
     /// DC that measures the time of this stage, and its wall clock at the start, milliseconds since 1970.
     pub since: Option<(NodeId, u64)>,
     /// Reason why the next stage does not begin.
@@ -189,7 +187,7 @@ impl RollOut {
         if self.rolled_back.is_some() || self.updated.is_empty() {
             return RollOut { old: self.old, ..RollOut::default() };
         }
-        RollOut { paused: None, is_proven: false, turn: BTreeSet::new(), ..self.with_stage(RollOutStage::Restarting) }
+        RollOut { paused: None, turn: BTreeSet::new(), ..self.with_stage(RollOutStage::Restarting) }
     }
 
     /// Describes what the roll-out of this clone does, or waits for.

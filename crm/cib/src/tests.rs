@@ -63,6 +63,7 @@ pub(crate) fn start(place: &str) -> Operation {
         is_recovery: false,
         last_seen: Default::default(),
         tolerated_failures: None,
+        extra_run: None,
         meta: BTreeMap::new(),
     }
 }

@@ -129,6 +129,8 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             expect,
             is_recovery: false,
             tolerated_failures: resource.meta.tolerated_failures,
+            extra_run: super::healthy_time::min_healthy_time(self.facts, like)
+                .filter(|_| interval.is_some() && expect.is_running()),
             last_seen: LastSeen::Stopped,
             meta: self.notices.agent_metadata(self.facts, at, action),
         };

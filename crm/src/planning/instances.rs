@@ -7,16 +7,9 @@ use cib::{Cib, OperationRecord};
 use config::{NodeId, OperationName, ResourceId, Role, RollOutFailure};
 use scheduler::facts::Facts;
 use scheduler::facts::digest::ParameterChange;
-use scheduler::facts::timeout::timeout_ms;
 use scheduler::index::{NodeIx, ResourceIx};
 use scheduler::situation::InstanceId;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Default of `min-healthy-time` in milliseconds, as in Nomad.
-const MIN_HEALTHY_MS: u64 = 10_000;
-
-/// Time in milliseconds that the default allows for the result of a monitor.
-const MONITOR_MS: u64 = 1_000;
 
 /// State and options of a clone.
 #[derive(Debug, Default)]
@@ -76,7 +69,7 @@ pub(crate) fn read_clones(situation: &Situation<'_>) -> BTreeMap<ResourceId, Clo
             clone_max: usize::try_from(meta.clone_max).unwrap_or(0),
             related: related.filter_map(|part| configured_name(&facts[part].id)).collect(),
             max_unavailable: meta.max_unavailable.filter(|_| !is_at_once).unwrap_or(usize::MAX),
-            min_healthy_ms: min_healthy_ms(facts, clone),
+            min_healthy_ms: super::min_healthy_ms(facts, clone),
             rolls_back: options.on_roll_out_failure == Some(RollOutFailure::RollBack),
             is_disabled: facts.primitives(clone).iter().all(|&it| facts[it].meta.target_role == Some(Role::Stopped)),
             ..CloneState::default()
@@ -156,22 +149,4 @@ fn read_instances(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clone: R
     state.running.retain(|id, _| !state.down.contains(id));
     let missing = state.clone_max.saturating_sub(state.running.len());
     state.down = std::mem::take(&mut state.down).into_iter().take(missing).collect();
-}
-
-/// Returns the time for which a new instance of a clone is observed.
-pub(crate) fn min_healthy_ms(facts: &Facts<'_>, clone: ResourceIx) -> u64 {
-    facts[clone].meta_attributes.min_healthy_time.map_or_else(|| default_healthy_ms(facts, clone), config::to_millis)
-}
-
-/// Returns the time within which a monitor of each primitive notices an early failure.
-fn default_healthy_ms(facts: &Facts<'_>, clone: ResourceIx) -> u64 {
-    let interval = |&part: &ResourceIx| {
-        let monitors = facts[part].operations.iter().filter(|it| it.is_enabled() && it.is_recurring_monitor());
-        let monitors = monitors.filter(|it| !matches!(it.options.role, Some(Role::Stopped | Role::Promoted)));
-        // A tolerated failure can be a timeout.
-        let tolerated = u64::from(facts[part].meta.tolerated_failures.unwrap_or(0));
-        let delay = |ms: u64| ms.saturating_add(timeout_ms(facts, part, "monitor", ms)).saturating_mul(tolerated);
-        monitors.map(|it| it.interval_ms().saturating_add(MONITOR_MS).saturating_add(delay(it.interval_ms()))).min()
-    };
-    facts.primitives(clone).iter().filter_map(interval).fold(MIN_HEALTHY_MS, u64::max)
 }

@@ -209,9 +209,9 @@ impl Step<'_> {
         let running = &self.clone.running;
         let id = now.turn.iter().find(|id| !running.contains_key(id) && now.updated.contains(id))?;
         let is_short = running.len() < now.instances.min(self.clone.clone_max);
-        let is_proven =
-            running.iter().any(|(id, it)| (now.is_proven || now.updated.contains(id)) && !it.change.is_changed());
-        (is_short && !is_proven && self.outdated().next().is_some()).then(|| Obstacle::Missing(id.clone()))
+        let is_shown = |id| now.rolled_back.is_some() || now.updated.contains(id);
+        let has_other = running.iter().any(|(id, it)| is_shown(id) && !it.change.is_changed());
+        (is_short && !has_other && self.outdated().next().is_some()).then(|| Obstacle::Missing(id.clone()))
     }
 
     /// Returns the state in which the turn passes from an instance that has stopped to one that starts instead.
@@ -328,17 +328,9 @@ impl Step<'_> {
 
     /// Returns the state in which the instances of the turn restart.
     fn restart(&self, now: &RollOut) -> RollOut {
-        let (status, cib) = (&self.situation.cib.status, self.situation.cib);
-        let primitives = BTreeSet::from_iter(cib.definitions.primitives(self.name));
-        let mut histories = status.nodes.values().flat_map(|node| &node.resources);
-        let is_requested =
-            histories.any(|(id, it)| primitives.contains(id.base_name()) && status.is_restart_due(id, it));
         RollOut {
             instances: if now.stage == Stage::New { 0 } else { self.clone.running.len() },
             known_failures: self.failure_times(),
-            // A promotion score may outlast the stop, until a monitor corrects it.
-            is_proven: cib.definitions.promotable_clone(self.name).is_none()
-                && (now.rolled_back.is_some() || is_requested && now.old.is_empty()),
             ..now.with_stage(Stage::Restarting).with_turn_updated()
         }
     }
@@ -399,7 +391,7 @@ impl Step<'_> {
             ..now.with_stage(Stage::Restarting)
         };
         if self.clone.rolls_back && now.rolled_back.is_none() && !now.old.is_empty() {
-            RollOut { rolled_back: Some(failure), updated: BTreeSet::new(), is_proven: true, ..next }
+            RollOut { rolled_back: Some(failure), updated: BTreeSet::new(), ..next }
         } else {
             // An instance that is absent now, or has had its turn only for an earlier change, returns with the old
             // definition.
@@ -415,7 +407,7 @@ impl Step<'_> {
 
     fn observation_ms(&self, now: &RollOut) -> u64 {
         let has_no_instance = now.turn.iter().map(|id| self.clone.running.contains_key(id)).max() == Some(false);
-        if now.is_proven || has_no_instance { 0 } else { self.clone.min_healthy_ms }
+        if has_no_instance { 0 } else { self.clone.min_healthy_ms }
     }
 
     /// Returns the state in which the stage lasts this long; `None` if it has. The time begins again with another DC,

@@ -139,7 +139,7 @@ impl<'a> Forecast<'a> {
             .filter(|(_, it)| (it.is_busy() || ends_job && it.is_running()) && it.stage == RollOutStage::Restarting);
         for (name, it, clone) in turns.filter_map(|(name, it)| Some((name, it, clones.get(name)?))) {
             self.found.outages.extend(outages_of_turn(&situation, name, clone, it));
-            longest_ms = longest_ms.max(Some(if it.is_proven { 0 } else { clone.min_healthy_ms }));
+            longest_ms = longest_ms.max(Some(clone.min_healthy_ms));
         }
         self.found.roll_out_ms = self.found.roll_out_ms.into_iter().chain(longest_ms).reduce(u64::saturating_add);
     }

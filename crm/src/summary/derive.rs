@@ -16,6 +16,7 @@ use membership::{Quorum, View};
 use resource_agents::ActionReport;
 use scheduler::facts::Facts;
 use scheduler::situation::InstanceId;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Data for a summary that the CIB does not contain.
@@ -73,6 +74,8 @@ pub(crate) fn summarize(
     let (now, mut resources) = (settings.facts(), summarize_resources(cib, &settings, schedule, quorate));
     super::replication::add_replication(cib, &mut resources);
     let schedule = schedule.map(|it| &**it);
+    let failures = failures(cib, now, schedule, context.wall_ms);
+    note_unproven_recoveries(&mut resources, &failures, context.wall_ms);
     let roll_outs = cib.durable.roll_outs.iter().filter(|(_, it)| it.is_running());
     let shown =
         cib.durable.roll_outs.iter().filter(|(_, it)| it.stage != RollOutStage::Ended || it.rolled_back.is_some());
@@ -101,8 +104,18 @@ pub(crate) fn summarize(
         fencing: open_fencing(cib, context),
         overrides: cib.cluster().active_overrides().iter().map(|active| describe_override(cib, active)).collect(),
         protections: cib.durable.overrides.protections.iter().cloned().collect(),
-        failures: failures(cib, now, schedule, context.wall_ms),
+        failures,
         risks,
+    }
+}
+
+/// Adds a note to the resources that were started again after a failure, until this start has succeeded.
+fn note_unproven_recoveries(resources: &mut [ResourceSummary], failures: &[FailureSummary], wall_ms: u64) {
+    let failed = BTreeSet::from_iter(failures.iter().filter(|it| !it.is_over).map(|it| it.resource.base_name()));
+    for it in resources.iter_mut().filter(|it| it.note.is_none() && failed.contains(it.name.as_str())) {
+        let nodes = join_names(it.instances.iter().filter(|it| it.unproven_ms(wall_ms) > 0).map(|it| &it.node));
+        let note = format!("it has failed, and has not yet been healthy on {nodes} for `min-healthy-time`");
+        it.note = (!nodes.is_empty()).then_some(note);
     }
 }
 

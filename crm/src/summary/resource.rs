@@ -92,6 +92,7 @@ fn resource_state(places: &[KnownInstance<'_>]) -> ResourceCondition {
 
 fn summarize_instance(
     cib: &Cib,
+    now: &Facts<'_>,
     schedule: Option<&Schedule>,
     known: &InstanceHistory<'_>,
     place: &KnownInstance<'_>,
@@ -105,6 +106,7 @@ fn summarize_instance(
         state,
         promoted: history.is_promoted() && history.pending.values().all(|it| it.key.name != OperationName::Demote),
         since_ms: state_since(cib, state, std::slice::from_ref(known)),
+        min_healthy_ms: now.resource_named(id.base_name()).map_or(0, |at| crate::planning::min_healthy_ms(now, at)),
         image: match history.running_definition().map(|it| &it.agent) {
             Some(AgentRef::Service(Service::Container(it))) => Some(it.image.clone()),
             _ => None,
@@ -194,7 +196,8 @@ pub(super) fn summarize_resource(
     let wanted = wanted_instances(cib, now, name, schedule);
     let frozen = schedule.and_then(|it| it.frozen.get(name));
     let obstacle = schedule.and_then(|it| it.waits.obstacle(name));
-    let instances = known.iter().zip(&places).filter_map(|(known, it)| summarize_instance(cib, schedule, known, it));
+    let instances =
+        known.iter().zip(&places).filter_map(|(known, it)| summarize_instance(cib, now, schedule, known, it));
     let instances = Vec::from_iter(instances);
     let frozen_note = frozen.map(|it| freeze_note(it, &instances));
     ResourceSummary {

@@ -28,6 +28,7 @@ fn dummy(name: OperationName, params: &[(&str, &str)]) -> Operation {
         is_recovery: false,
         last_seen: Default::default(),
         tolerated_failures: None,
+        extra_run: None,
         meta: [].into(),
     }
 }

@@ -79,6 +79,7 @@ fn service(name: OperationName, check: &str, pid: &Path) -> Operation {
         is_recovery: false,
         last_seen: Default::default(),
         tolerated_failures: None,
+        extra_run: None,
         resource: ResourceId::new("service").unwrap(),
         agent: AgentRef::Command(CommandLines {
             // The service runs in the background and keeps the output of the start command open.

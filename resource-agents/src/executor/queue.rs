@@ -65,6 +65,8 @@ pub(super) struct RecurringMonitor {
     pub(super) last: Option<Outcome>,
     /// Time of the next run; `None` while the monitor is running.
     pub(super) due: Option<Instant>,
+    /// Time of [`Operation::extra_run`].
+    extra_run: Option<Instant>,
     /// Set if the service may have changed during a run, which may have missed the change.
     changed: bool,
     /// Number of failures in a row. With `None`, none is tolerated until a run has found the service as expected.
@@ -115,7 +117,7 @@ impl RecurringMonitor {
     /// Schedules the next run after the end of a run.
     pub(super) fn schedule_next(&mut self, now: Instant, interval: Duration) {
         let pause = if std::mem::take(&mut self.changed) && self.follows_events() { Duration::ZERO } else { interval };
-        self.due = Some(now + pause);
+        self.due = self.extra_run.filter(|at| *at > now).into_iter().chain([now + pause]).min();
     }
 }
 
@@ -164,6 +166,7 @@ impl Queue {
             return AddedMonitor { refused: Some(operation), ..AddedMonitor::default() };
         }
         let mut monitor = RecurringMonitor {
+            extra_run: operation.extra_run.and_then(|time| now.checked_add(time)),
             operation,
             order: Some(order),
             last: None,

@@ -80,6 +80,7 @@ fn operation(resource: &str, name: OperationName, interval: Option<Duration>) ->
         is_recovery: false,
         last_seen: Default::default(),
         tolerated_failures: None,
+        extra_run: None,
         meta: BTreeMap::new(),
     }
 }
@@ -763,4 +764,14 @@ fn a_higher_limit_applies_to_a_degraded_service() {
     assert_eq!(scenario.exits(3, 1), ["report 2 web monitor degraded"]);
     scenario.sleep(INTERVAL);
     assert_eq!(scenario.exits(4, 1), ["report - web monitor error"]);
+}
+
+#[test]
+fn a_monitor_runs_once_more_at_the_end_of_the_min_healthy_time() {
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, Operation { extra_run: Some(INTERVAL + SECOND), ..monitor("web") });
+    for (number, pause) in (1..).zip([INTERVAL, SECOND, INTERVAL, INTERVAL]) {
+        scenario.exits(number, 0);
+        assert_eq!(scenario.sleep(pause).len(), 1);
+    }
 }

@@ -20,7 +20,6 @@ const NEVER_WRITTEN: [(&str, &str, &str); 25] = [
     ("[resources.NAME]", "address", IMAGE),
     ("[resources.NAME]", "promoted-max", IMAGE),
     ("[resources.NAME]", "max-unavailable", IMAGE),
-    ("[resources.NAME]", "min-healthy-time", IMAGE),
     ("[resources.NAME]", "on-roll-out-failure", IMAGE),
     ("[resources.NAME]", "spread", IMAGE),
     (
@@ -32,6 +31,7 @@ const NEVER_WRITTEN: [(&str, &str, &str); 25] = [
     ("[properties]", "unstable-node-delay", ENVIRONMENT),
     ("[jobs.NAME]", "*", "jobs do not affect resources"),
     ("[[colocation]]", "influence", "its effect depends on `critical`"),
+    ("[defaults.resource]", "min-healthy-time", OF_CLONES),
     ("Meta attributes", "meta", FOR_AGENTS),
     ("[defaults.resource]", "meta", FOR_AGENTS),
     ("[resources.NAME]", "user", "the user must exist on the host"),
@@ -42,6 +42,7 @@ const NEVER_WRITTEN: [(&str, &str, &str); 25] = [
 const ENVIRONMENT: &str = "the environment sets it, and other simulated worlds vary it";
 const FOR_AGENTS: &str = "only agents read these values";
 const IMAGE: &str = "needs a container engine and an image";
+const OF_CLONES: &str = "it is drawn for clones: for other resources, only clients wait for it";
 const SCORES: &str = "the generator writes scores as numbers";
 
 /// Tables of a cluster file that contain tables by name, and the header of these in the reference.

@@ -1,6 +1,7 @@
 //! Test hosts with their own network, PID and mount namespaces, on a switch that can simulate failures.
 
 use super::programs::{self, output, run};
+use super::sandbox::NO_OBSERVATION;
 use super::systemd_host::{SystemdHost, command_inside, first_process, run_inside};
 use super::{fence, init};
 use nix::errno::Errno;
@@ -348,7 +349,7 @@ impl Hosts {
             .map(|(number, node)| format!("[nodes.{node}]\naddresses = [\"10.77.0.{}\"]\n\n", number + 1))
             .collect();
         let file = self.directory.join("cluster.toml");
-        let text = format!("[cluster]\nname = \"e2e\"\n\n{nodes}{}", self.fill_directory(cluster_rest));
+        let text = format!("{NO_OBSERVATION}[cluster]\nname = \"e2e\"\n{nodes}{}", self.fill_directory(cluster_rest));
         fs::write(&file, text).map_err(|e| e.to_string())?;
         let bundle = self.directory.join("bundle");
         let paceline = programs::directory().join("paceline");

@@ -3,6 +3,7 @@
 //! gets this file from `/var/backups` of the old one.
 
 use super::hosts::{Hosts, NODES, SERVICE, WriteFiles};
+use super::sandbox::is_idle;
 use super::systemd_host::{self, SystemdHost};
 use crate::guides::documents::{Step, before_key, normalize};
 use std::collections::BTreeMap;
@@ -149,6 +150,10 @@ impl PageHosts {
             (output.status.success(), String::from_utf8_lossy(&text).into_owned())
         };
         self.remember_keys(step, &text);
+        if succeeded && command == "paceline cluster init shop" {
+            let defaults = ["paceline", "resource", "defaults", "update", "min-healthy-time=0s", "--wait"];
+            self.hosts.run(node, &defaults)?;
+        }
         step.check(succeeded, &text).map_err(|difference| format!("{node}# {difference}\n{}", self.hosts.logs()))
     }
 
@@ -252,7 +257,8 @@ impl PageHosts {
             let states = self.states(first).unwrap_or_default();
             let members =
                 states.values().filter(|state| matches!(state.as_str(), "online" | "standby" | "maintenance"));
-            members.count() == active.len() && self.hosts.run(first, &["paceline", "wait", "--timeout", "10s"]).is_ok()
+            members.count() == active.len()
+                && self.hosts.run(first, &["paceline", "status", "--json"]).is_ok_and(|it| is_idle(&it))
         })
     }
 

@@ -22,6 +22,9 @@ pub const CLUSTER: &str = "e2e";
 /// Nodes of a sandbox with two nodes.
 pub const PAIR: [&str; 2] = ["alpha", "beta"];
 
+/// First line of the cluster files of tests, so that roll-outs and `--wait` do not observe each start.
+pub const NO_OBSERVATION: &str = "defaults.resource.min-healthy-time = \"0s\"\n";
+
 /// Timeout for each wait.
 pub const WAIT_TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -130,7 +133,7 @@ fn cluster_tables(cluster: &str, nodes: &[&str]) -> String {
         format!("[nodes.{node}]\naddresses = [\"127.0.0.{}\"]\nattributes = {{ mark = @MARK@ }}\n\n", number + 1)
     };
     let nodes: String = nodes.iter().enumerate().map(node).collect();
-    format!("[cluster]\nname = \"{cluster}\"\n\n{nodes}")
+    format!("{NO_OBSERVATION}[cluster]\nname = \"{cluster}\"\n{nodes}")
 }
 
 /// Runs `test` on a sandbox with these services (and other tables). Errors include the last lines of all logs.
@@ -523,6 +526,11 @@ impl Drop for Sandbox {
         let _ = self.command().args(["sandbox", "down"]).output();
         let _ = fs::remove_dir_all(&self.base);
     }
+}
+
+/// Returns `true` if this output of `status --json` shows an idle cluster, even with unproven starts.
+pub fn is_idle(status: &str) -> bool {
+    serde_json::from_str::<Value>(status).is_ok_and(|it| it["activity"] == "idle")
 }
 
 /// Polls until `is_met` returns `true`. After [`WAIT_TIMEOUT`], fails with the text of `problem`.

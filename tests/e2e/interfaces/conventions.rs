@@ -254,7 +254,7 @@ pub fn json() -> Result<(), String> {
             ("agent list", "/fencing/0", json!("ipmi")),
             ("resource failures", "", json!([])),
             ("resource config web", "/resources/web/prefer/beta", json!(50)),
-            ("resource defaults", "", json!({})),
+            ("resource defaults", "/defaults/resource/min-healthy-time", json!("0s")),
             ("constraint config beta", "/0/options/score", json!(50)),
             ("tag config --file draft", "/tags/all", json!(["web"])),
             ("sandbox status", "/nodes/1/on", json!(true)),

@@ -81,7 +81,7 @@ impl Database {
         test: impl FnOnce(&mut Database) -> Result<(), String>,
     ) -> Result<(), String> {
         let file = format!(
-            "dc-deadtime = \"3s\"\n[clones.db]\nresource = \"pg\"\npromotable = true\n\
+            "dc-deadtime = \"3s\"\n[clones.db]\nresource = \"pg\"\npromotable = true\nmin-healthy-time = \"1s\"\n\
              [resources.vip]\nagent = \"address\"\nparams.ip = \"{SERVICE}\"\nwith-promoted = \"db\"\n\
              [resources.pg]\nagent = \"postgresql\"\nparams.datadir = \"{DATA}\"\nparams.password = \"it's a:\\\\secret\"\n{options}"
         );

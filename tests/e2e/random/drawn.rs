@@ -119,8 +119,9 @@ impl DrawnRun<'_> {
 
     fn observe(&mut self) -> Result<Progress, String> {
         let busy = self.nodes.iter().find_map(|node| {
-            let waited = self.sandbox.run_on(node, &["wait", "--timeout", "5s"]);
-            waited.map_or_else(Some, |waited| (waited.code != 0).then_some(waited.err))
+            // `paceline wait` would also observe each start.
+            let is_idle = self.sandbox.wait_for_status(node, "an idle cluster", |it| it["activity"] == "idle");
+            is_idle.err()
         });
         if busy.is_some() {
             self.start_daemons()?;
@@ -213,7 +214,7 @@ impl DrawnRun<'_> {
             std::thread::sleep(POLL_INTERVAL);
         }
         programs::output(self.sandbox.command().args(["sandbox", "start", node]))?;
-        self.sandbox.paceline(node, &["wait"]).map(drop)
+        self.sandbox.wait_for_status(node, "an idle cluster", |it| it["activity"] == "idle").map(drop)
     }
 
     /// Starts the daemons that have ended, as their service manager does. Fails if one has crashed.

@@ -53,7 +53,8 @@ impl SandboxCluster {
     pub(super) fn start(programs: &Path, token: &str, needs_agent: bool) -> Result<SandboxCluster> {
         let base = std::env::temp_dir().join(format!("paceline-bench-{}", std::process::id()));
         let mut head = format!(
-            "[cluster]\nname = 'bench'\ntoken = '{token}'\n[fencing.f]\nagent = 'fence_dummy'\nnodes = {NODES:?}\n"
+            "[defaults.resource]\nmin-healthy-time = '0s'\n\
+             [cluster]\nname = 'bench'\ntoken = '{token}'\n[fencing.f]\nagent = 'fence_dummy'\nnodes = {NODES:?}\n"
         );
         head.extend((1..).zip(NODES).map(|(at, node)| format!("[nodes.{node}]\naddresses = ['127.0.0.{at}']\n")));
         let cluster = SandboxCluster { programs: std::path::absolute(programs)?, base, head };

@@ -144,6 +144,9 @@ fn cluster_file(xtask: &str, service: SocketAddr, run: &str) -> String {
 [cluster]
 name = "demo"
 
+[defaults.resource]
+min-healthy-time = "0s"
+
 [nodes.alpha]
 addresses = ["127.0.0.1"]
 

@@ -71,6 +71,7 @@ fn resource(name: &str, group: Option<&str>, state: ResourceCondition, nodes: &[
         instances: nodes
             .iter()
             .map(|name| InstanceSummary {
+                min_healthy_ms: 0,
                 replication: None,
                 node: node(name),
                 number: None,

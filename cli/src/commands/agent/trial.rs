@@ -91,6 +91,7 @@ fn run_operation(
         is_recovery: false,
         last_seen: Default::default(),
         tolerated_failures: None,
+        extra_run: None,
         meta: BTreeMap::new(),
     };
     let invocation = match prepare_operation(&ocf_root(), &operation) {

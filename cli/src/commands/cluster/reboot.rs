@@ -5,6 +5,7 @@ use super::unit::expect_start_at_boot;
 use crate::commands::outage::{confirm_command, show_preview};
 use crate::commands::question::Subject;
 use crate::commands::run_options::RunOptions;
+use crate::commands::settle::await_rest;
 use crate::commands::settle::request_status_once_joined;
 use crate::commands::{Context, WAIT_TIMEOUT};
 use api::control::{ControlRequest, ControlResponse, OutageKind, PreviewCommand, RebootAction};
@@ -43,7 +44,7 @@ pub(crate) struct Reboot {
 pub(super) fn run(args: Reboot, context: &Context<'_>) -> Result<(), Failure> {
     let how = args.how;
     request_reboots(args, context)?;
-    if how.wait && !how.dry_run { context.connect()?.wait_idle(WAIT_TIMEOUT) } else { Ok(()) }
+    if how.wait && !how.dry_run { await_rest(&mut context.connect()?, context, WAIT_TIMEOUT) } else { Ok(()) }
 }
 
 fn request_reboots(args: Reboot, context: &Context<'_>) -> Result<(), Failure> {

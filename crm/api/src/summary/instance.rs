@@ -20,6 +20,9 @@ pub struct InstanceSummary {
     /// Time since which the instance has this state and role, milliseconds since 1970; `None` if unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
+    /// Time after `since_ms` at which the start or the change of the role has succeeded, in milliseconds.
+    #[serde(default)]
+    pub min_healthy_ms: u64,
     /// Image with which the container was started.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image: Option<String>,
@@ -31,6 +34,15 @@ pub struct InstanceSummary {
     /// Role and lag, if the agent reports them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replication: Option<Replication>,
+}
+
+impl InstanceSummary {
+    /// Returns the milliseconds for which the instance must still stay healthy until its start has succeeded.
+    #[must_use]
+    pub fn unproven_ms(&self, wall_ms: u64) -> u64 {
+        let since = self.since_ms.filter(|_| self.state.is_up());
+        since.map_or(0, |since| self.min_healthy_ms.saturating_sub(wall_ms.saturating_sub(since)))
+    }
 }
 
 /// Target node of one instance.

@@ -20,7 +20,7 @@ fn service(name: &str, ip: u32) -> String {
 }
 
 fn clone(ip: u32, options: &str) -> String {
-    format!("{}[clones.all]\nresource = \"many\"\nmin-healthy-time = \"1s\"\n{options}", service("many", ip))
+    format!("{}[clones.all]\nresource = \"many\"\nmin-healthy-time = \"100ms\"\n{options}", service("many", ip))
 }
 
 fn started(rest: &str) -> Cluster {

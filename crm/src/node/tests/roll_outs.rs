@@ -104,6 +104,38 @@ fn a_failure_counts_during_the_observation_and_soon_after_the_end() {
 }
 
 #[test]
+fn each_turn_of_a_restart_is_observed_and_a_failure_pauses_it() {
+    // The last monitor of the observation does not depend on the interval.
+    for interval in ["2s", "7s", "1h"] {
+        let mut cluster = Cluster::idle(THREE, &clone(1, "").replace("2s", interval));
+        cluster.events.clear();
+        cluster.change("beta", ControlRequest::Restart { resource: resource("all").into() });
+        cluster.pass(Duration::from_secs(9));
+        assert_eq!(cluster.ordered("beta", "stop"), 1);
+        crash(&mut cluster, "alpha");
+        expect(&mut cluster, 120, "111");
+        assert!(has_risk(&mut cluster), "{interval}");
+        assert_eq!(cluster.ordered("beta", "stop"), cluster.ordered("beta", "stop many on alpha"));
+    }
+}
+
+#[test]
+fn status_marks_a_recovery_until_its_start_has_succeeded() {
+    let mut cluster = Cluster::idle(THREE, &clone(1, ""));
+    assert_eq!(cluster.summary("beta").resources[0].note, None);
+    crash(&mut cluster, "alpha");
+    cluster.pass(Duration::from_secs(5));
+    assert!(
+        cluster.summary("beta").resources[0]
+            .note
+            .as_ref()
+            .is_some_and(|it| it.contains("not yet been healthy on alpha"))
+    );
+    cluster.pass(Duration::from_secs(10));
+    assert_eq!(cluster.summary("beta").resources[0].note, None);
+}
+
+#[test]
 fn a_new_dc_with_another_clock_observes_for_the_full_time() {
     let (mut cluster, preview) = rolling(2, "min-healthy-time = \"1m\"\n");
     assert_eq!(preview.roll_out_ms.map(|it| it / 60_000), Some(3));
@@ -139,7 +171,7 @@ fn a_dependent_never_stops_for_lack_of_another_node() {
     assert_eq!(cluster.ordered("beta", "stop vip"), 0);
 
     let (mut cluster, _) = rolling(2, &address("avoid = [\"gamma\"]\n"));
-    expect(&mut cluster, 21, "222");
+    expect(&mut cluster, 23, "222");
     cluster.lose("beta");
     expect(&mut cluster, 4, "2-2");
     assert_eq!(cluster.place("vip").as_deref(), Some("alpha"));
@@ -171,7 +203,7 @@ fn a_release_that_never_offers_promotion_is_rolled_back() {
     change(&mut cluster, &clone(2, &options));
     cluster.set_attribute("beta", "master-many", None);
     expect(&mut cluster, 900, "121");
-    expect(&mut cluster, 20, "111");
+    expect(&mut cluster, 25, "111");
 }
 
 #[test]
@@ -328,7 +360,7 @@ fn the_primary_stays_if_its_successors_fall_behind_during_the_move() {
     THREE.iter().for_each(|name| cluster.set_attribute(name, "master-many", Some("5")));
     cluster.hanging.insert("demote many".to_owned());
     cluster.change("beta", ControlRequest::Restart { resource: resource("all").into() });
-    cluster.pass(Duration::from_secs(22));
+    cluster.pass(Duration::from_secs(24));
     assert_eq!(cluster.ordered("beta", "demote many on alpha"), 1);
     THREE[1..].iter().for_each(|name| cluster.set_attribute(name, "master-many", None));
     cluster.hanging.clear();

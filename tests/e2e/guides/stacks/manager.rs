@@ -6,6 +6,7 @@ use crate::harness::hosts::SERVICE;
 use crate::harness::pacemaker;
 use crate::harness::page::{HOME, NETWORKS};
 use crate::harness::programs::output;
+use crate::harness::sandbox::NO_OBSERVATION;
 use std::fmt::Write as _;
 use std::fs;
 use std::process::Command;
@@ -175,7 +176,7 @@ impl Manager {
 
 /// Returns a cluster file without resources.
 fn cluster_file(nodes: &[&str], timing: &Timing) -> String {
-    let mut text = "[cluster]\nname = \"shop\"\n".to_owned();
+    let mut text = format!("{NO_OBSERVATION}[cluster]\nname = \"shop\"\n");
     if let Some(token) = timing.token {
         let _ = writeln!(text, "token = \"{token:?}\"");
     }

@@ -17,6 +17,7 @@ mod healthy_time;
 mod hold;
 mod instances;
 mod jobs;
+mod last_choice;
 mod notify;
 mod orders;
 mod pause;
@@ -31,7 +32,6 @@ mod survivors;
 mod takeover;
 mod ticket;
 mod unprobed;
-mod unstable;
 mod validation;
 
 pub(crate) use call::build_single_call;
@@ -103,7 +103,7 @@ impl Situation<'_> {
             roll_outs: roll_out_progress(self.cib),
         };
         prerequisite::avoid_failed_copies(&mut input, self.cib);
-        unstable::avoid_unstable_nodes(&mut input, self.cib);
+        last_choice::avoid_nodes(&mut input, self.cib);
         input
     }
 }
@@ -156,6 +156,7 @@ fn complete_schedule(
         return Err(UnsafePlan { violations: refused });
     }
     add_blocked_starts(&answer, &mut waits);
+    add_retries(situation, &answer, &mut waits);
     let ends = waits.all().filter_map(Wait::pause_end);
     Ok(Schedule {
         placement: placement(&answer),
@@ -271,6 +272,16 @@ fn intended_stops(cib: &Cib, facts: &Facts<'_>, answer: &answer::Schedule) -> BT
             return intended;
         }
         intended = found;
+    }
+}
+
+/// Adds the pauses after the failed starts of primitives that lack a node.
+fn add_retries(situation: &Situation<'_>, answer: &answer::Schedule, waits: &mut Waits) {
+    let unplaced = answer.placements.iter().filter(|it| it.node.is_none());
+    for name in BTreeSet::from_iter(unplaced.filter_map(|it| configured_name(&it.resource))) {
+        let all = situation.cib.status.nodes.histories_of(name.as_str());
+        let pauses = all.filter_map(|(node, id, _)| pause::after_failed_start(situation, node, id));
+        pauses.min_by_key(Wait::pause_end).into_iter().for_each(|it| waits.add(Some(name.clone()), it));
     }
 }
 

@@ -29,6 +29,9 @@ const SEQUENCES: u32 = 8;
 /// Time after a step within which the law must hold. It is much shorter than the wait for an unstable node.
 const DEADLINE: u64 = 90 * SECOND;
 
+/// Deadline while a service works on only one host. The cluster tries the hosts in turn, with pauses.
+const SEARCH_DEADLINE: u64 = 600 * SECOND;
+
 /// State of a world for the law of availability.
 #[derive(Debug)]
 pub(crate) struct Workload {
@@ -85,7 +88,7 @@ impl World {
         let (now, up, status) = (self.clock.now(), self.hosts_up(), self.operator_status().map(|(_, it)| it));
         let has_quorum = up.len() == 2 || up.iter().filter(|it| **it).count() * 2 > up.len();
         let verdict = if has_quorum { law::a_service_that_can_run_runs(work, &up) } else { Ok(()) };
-        let is_late = now > work.last + DEADLINE;
+        let is_late = now > work.last + if work.services.broken.is_empty() { DEADLINE } else { SEARCH_DEADLINE };
         if is_late && let Err(Violation { check, text }) = verdict {
             let reasons = status.map(|it| {
                 (&it.activity, &it.procedures, Vec::from_iter(it.resources.iter().flat_map(|it| &it.wait_reason)))
@@ -176,12 +179,17 @@ impl World {
 
     fn cause_workload_fault(&mut self, fault: Fault) {
         let (now, up) = (self.clock.now(), self.hosts_up());
-        let Some(Workload { rng, intent, services, .. }) = &mut self.workload else { return };
+        let Some(Workload { rng, intent, services, last, next, .. }) = &mut self.workload else { return };
         services.is_roll_out_undisturbed = false;
         let is_last_of_two = self.machines.len() == 2 && self.machines.iter().any(|it| it.stays_down);
         match fault {
             Fault::End(unit) => services.end(&UNITS[unit].members[UNITS[unit].members.len() - 1..], rng),
             Fault::Hiccup(unit) => services.hiccup(unit, intent, now),
+            Fault::Break(unit, fails_to_start) => {
+                services.break_unit(unit, up.len(), fails_to_start);
+                (*last, *next) = (now + rng.u64(..120 * SECOND), None);
+            }
+            Fault::Repair(host) => services.broken.retain(|(_, on), _| host.is_some_and(|it| it != *on)),
             Fault::StopByHand(unit) => services.stop_by_hand(unit, intent, rng),
             Fault::StartByHand(unit) => services.start_by_hand(unit, intent, &up, rng),
             Fault::Return(at) => {

@@ -47,7 +47,8 @@ pub(crate) const META: &[Opt] = &[
         "migration-threshold",
         ValueKind::Integer { min: 0, max: 1_000_000 },
         OptionDefault::Unset("no limit"),
-        "Number of failures on a node after which the resource may not run there until they are cleared; 0 for no limit.",
+        "Number of failures on a node after which the resource may not run there until they are cleared; 0 for no \
+         limit. If unset, a node is only the last choice after three failures in a row, or after a failed start.",
     ),
     Opt::new(
         "failure-timeout",

@@ -692,8 +692,8 @@ pub(crate) static PROPERTIES: Section = Section {
             "start-failure-is-fatal",
             ValueKind::Bool,
             OptionDefault::Bool(true),
-            "If true, one failed start bans the resource from the node until the failure is cleared. If false, failed \
-             starts count towards `migration-threshold`.",
+            "If set to true, one failed start bans the resource from the node until the failure is cleared. If unset, \
+             the start is repeated when no other node is left. If false, failed starts count like other failures.",
         ),
         Opt::new(
             "batch-limit",
@@ -752,8 +752,8 @@ pub(crate) static PROPERTIES: Section = Section {
             "pacemaker-defaults",
             ValueKind::Bool,
             OptionDefault::Bool(false),
-            "Use Pacemaker's defaults for unset options where they differ: `stickiness` is 0, or 1 for clones, and \
-             there are no default monitors.",
+            "Use Pacemaker's defaults for unset options where they differ: `stickiness` is 0, or 1 for clones, there \
+             are no default monitors, a crash loop stays on its node, and a failed start is not repeated.",
         )
         .also_tried(&["peer-defaults"]),
     ],

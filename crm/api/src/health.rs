@@ -171,8 +171,17 @@ fn find_problems(summary: &Summary) -> Vec<Problem> {
         }
     }
     let down = |name| summary.resources.iter().any(|resource| resource.name == name && !resource.state.is_up());
-    for (index, it) in summary.failures.iter().enumerate().filter(|(_, it)| !it.is_over && !down(it.resource.clone())) {
-        add(ProblemSource::Failure(index), Health::Warning, &it.resource, it.to_string());
+    let failures = || summary.failures.iter().enumerate().filter(|(_, it)| !it.is_over && !down(it.resource.clone()));
+    for (index, it) in failures() {
+        // The failures of a resource are one problem. In a crash loop, its missing instances are that problem.
+        let name = it.resource.base_name();
+        let same = || failures().filter(|(_, other)| other.resource.base_name() == name);
+        let is_short = summary.resources.iter().any(|one| one.name.as_str() == name && one.missing() > 0);
+        if same().all(|(other, _)| other <= index) && !(is_short && it.count > 1) {
+            let others = crate::text::join_names(same().map(|(_, other)| &other.node).filter(|node| **node != it.node));
+            let also = if others.is_empty() { others } else { format!("; before that on {others}") };
+            add(ProblemSource::Failure(index), Health::Warning, &it.resource, format!("{it}{also}"));
+        }
     }
     for (index, risk) in summary.risks.iter().enumerate().filter(|(_, risk)| quorum.as_ref() != Some(&risk.text)) {
         let health = if risk.kind == RiskKind::RunsTwice { Health::Critical } else { Health::Warning };

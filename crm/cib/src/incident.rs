@@ -2,9 +2,11 @@
 //! on them. The last number is also in the durable part, so that the numbers continue after all nodes were off.
 
 use crate::history::record::is_failure;
-use crate::{ChangeNews, Cib, CibChange, MemberChange, ViewContext, is_manual_order};
+use crate::history::restart_backoff::recovery_time;
+use crate::{ChangeNews, Cib, CibChange, MemberChange, Nodes, ViewContext, is_manual_order};
 use api::event::IncidentId;
 use config::{NodeId, OperationName, ResourceId};
+use resource_agents::ActionReport;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -101,6 +103,15 @@ impl Incidents {
         }
     }
 
+    /// Continues an earlier incident of a resource, if there is one.
+    fn reopen(&mut self, id: Option<IncidentId>, resource: &ResourceId) {
+        let (nodes, resources) = (BTreeSet::new(), [base_resource(resource)].into());
+        match self.open.iter_mut().find(|it| Some(it.id) == id) {
+            Some(open) => open.resources.extend(resources),
+            None => self.open.extend(id.map(|id| OpenIncident { id, nodes, resources })),
+        }
+    }
+
     /// Accepts the first report of a blackout. Other members report the same one.
     pub(crate) fn record_blackout(&mut self, blackout: &Blackout) -> Option<ChangeNews> {
         (!std::mem::replace(&mut self.follows_blackout, true)).then(|| ChangeNews::Blackout(blackout.clone()))
@@ -158,10 +169,14 @@ impl Cib {
         let (nodes, incidents) = (&mut self.status.nodes, &mut self.status.incidents);
         incidents.quorate = context.quorate;
         let (lost, resources) = match (change, news) {
-            (CibChange::Record { .. } | CibChange::Remote { .. }, ChangeNews::Recorded { report, .. })
+            (CibChange::Record { .. } | CibChange::Remote { .. }, ChangeNews::Recorded { node, report })
                 if is_failure(report) && !report.order.is_some_and(is_manual_order) && !is_ignored =>
             {
-                (BTreeSet::new(), [base_resource(&report.resource)].into())
+                let resources = [base_resource(&report.resource)].into();
+                if incidents.find_related(&BTreeSet::new(), &resources).is_none() {
+                    incidents.reopen(continued_incident(nodes, node, report), &report.resource);
+                }
+                (BTreeSet::new(), resources)
             }
             // After a long pause before a restart, the recovery continues, and stops the dependents.
             (_, ChangeNews::Recorded { node, report }) if report.name == OperationName::Stop => {
@@ -169,8 +184,7 @@ impl Cib {
                 let id = series
                     .filter(|it| it.count > 1 && it.awaits_recovery() && incidents.open.is_empty())
                     .and_then(|it| it.incident);
-                let (nodes, resources) = (BTreeSet::new(), [base_resource(&report.resource)].into());
-                return incidents.open.extend(id.map(|id| OpenIncident { id, nodes, resources }));
+                return incidents.reopen(id, &report.resource);
             }
             (CibChange::RequestFencing { target, failed, .. }, ChangeNews::FencingRequested(_)) => {
                 ([target.clone()].into(), failed.iter().map(base_resource).collect())
@@ -232,6 +246,15 @@ impl Cib {
             self.create_version(context);
         }
     }
+}
+
+/// Returns the incident whose recovery has not helped: the resource has failed again soon, on the same node or another.
+fn continued_incident(nodes: &Nodes, node: &NodeId, report: &ActionReport) -> Option<IncidentId> {
+    let own = nodes.history(node, &report.resource)?;
+    let failed_ms = own.setbacks.last_wall_ms;
+    let is_early = failed_ms.saturating_sub(own.changed_ms()?) < config::to_millis(recovery_time(report));
+    let all = nodes.histories_of(report.resource.base_name()).filter(|_| is_early);
+    all.filter_map(|(.., it)| it.setbacks.recent_incident(failed_ms)).max()
 }
 
 /// Returns the nodes that were lost.

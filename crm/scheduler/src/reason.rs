@@ -313,6 +313,9 @@ pub const ROLL_OUT_CONSTRAINT: &str = "paceline roll-out";
 /// Name of the location constraint that bans resources from a node that was lost repeatedly or cannot be fenced.
 pub const UNSTABLE_CONSTRAINT: &str = "paceline unstable node";
 
+/// Name of the location constraint that bans a resource from a node where it keeps failing, while another one works.
+pub const FAILING_CONSTRAINT: &str = "paceline failing service";
+
 /// Name of the location constraint and of the set of options that keep the resources of a running job on their node.
 pub const JOB_CONSTRAINT: &str = "paceline job";
 
@@ -327,6 +330,7 @@ pub(crate) fn describe_constraint(what: &str, name: &str) -> String {
         None if name == OUTDATED_CONSTRAINT => "its outdated copy of the disk".to_owned(),
         None if name == UNARMED_CONSTRAINT => "a watchdog that is not armed".to_owned(),
         None if name == PREREQUISITE_CONSTRAINT => "the failure of a resource that it needs".to_owned(),
+        None if name == FAILING_CONSTRAINT => "a crash loop or a failed start".to_owned(),
         None if name == JOB_CONSTRAINT => "a running job".to_owned(),
         None if name == ROLL_OUT_CONSTRAINT => "a roll-out".to_owned(),
         None if name == UNSTABLE_CONSTRAINT => "the repeated loss of the node, or a doubt about its fencing".to_owned(),

@@ -10,6 +10,7 @@ use scheduler::index::ResourceIx;
 use std::collections::BTreeSet;
 
 /// Relation of two top-level resources by a colocation or an order.
+#[derive(Clone)]
 pub(super) struct Dependency {
     pub(super) primary: ResourceIx,
     pub(super) dependent: ResourceIx,

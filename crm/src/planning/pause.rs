@@ -7,8 +7,8 @@
 use super::Situation;
 use super::takeover::operations;
 use crate::schedule::{ActionKind, Wait};
-use cib::{Activity, Cib, Definition, NodeState};
-use config::{OperationName, ResourceId};
+use cib::{Activity, Cib, Definition, History, NodeState};
+use config::{NodeId, OperationName, ResourceId};
 use resource_agents::Operation;
 use scheduler::cut::add_consequences;
 use scheduler::facts::Facts;
@@ -72,6 +72,26 @@ fn pause_before(situation: &Situation<'_>, operation: &Operation) -> Option<Wait
     let same = !operation.name.brings_up() || history.started.as_ref() == Some(&Definition::of(operation));
     let pauses = same && !comes_from_lost_node(situation, resource);
     pauses.then(|| Wait::Pause { resource: resource.clone(), node: node.clone(), failures, length, until_wall_ms })
+}
+
+/// Returns the pause during which a failed start rules out its node. Other resources are placed as if the ban were
+/// permanent, so they do not wait. A single service pauses on all such nodes after its last failed start.
+pub(super) fn after_failed_start(situation: &Situation<'_>, node: &NodeId, id: &ResourceId) -> Option<Wait> {
+    let cib = situation.cib;
+    let has_failed = |it: &&History| it.has_failed_start();
+    cib.history(node, id).filter(has_failed).filter(|_| cib.retries_start(id))?;
+    let nodes = cib.status.nodes.online().filter(|(it, _)| *it == node || !cib.definitions.may_run_everywhere(id));
+    let failed = nodes.filter_map(|(node, it)| Some((node.clone(), it.resources.get(id).filter(has_failed)?)));
+    let (node, last) = failed.max_by_key(|(_, it)| it.last_call())?;
+    let (failures, length) = (last.setbacks.count, last.retry_delay());
+    let until_wall_ms = last.setbacks.last_wall_ms.saturating_add(config::to_millis(length));
+    (situation.wall_ms < until_wall_ms).then(|| Wait::Pause {
+        resource: id.clone(),
+        node,
+        failures,
+        length,
+        until_wall_ms,
+    })
 }
 
 fn comes_from_lost_node(situation: &Situation<'_>, resource: &ResourceId) -> bool {

@@ -167,12 +167,25 @@ fn failure_records<'h>(
     let extra = timeout.map_or(Duration::ZERO, |timeout| history.setbacks.extra_timeout(timeout));
     let applies = !extra.is_zero() && situation.cib.runs_well_elsewhere(id, node);
     let extra_ms = if applies { u64::try_from(extra.as_millis()).unwrap_or(u64::MAX) } else { 0 };
+    let is_retried = is_start_retried(situation, node, id, history);
     history.failures.iter().map(move |failures| FailureRecord {
         resource: id.to_string(),
         operation: Some((failures.key.name, interval_ms(failures.key))),
-        count: if failures.fatal { INFINITE } else { i64::from(failures.count) },
+        count: if failures.fatal && !(is_retried && failures.key.name == OperationName::Start) {
+            INFINITE
+        } else {
+            i64::from(failures.count)
+        },
         last: Some(to_seconds(failures.last_wall_ms.saturating_add(extra_ms))),
     })
+}
+
+/// Returns `true` if a start has failed on a node, and no longer rules it out.
+fn is_start_retried(situation: &Situation<'_>, node: &NodeId, id: &ResourceId, history: &History) -> bool {
+    history.failures.iter().any(|it| it.fatal)
+        && history.setbacks.count > 0
+        && situation.cib.retries_start(id)
+        && super::pause::after_failed_start(situation, node, id).is_none()
 }
 
 /// Converts to seconds, the scheduler's unit. Rounds up, so that failures do not expire too early.
@@ -209,6 +222,10 @@ fn resource_history(
     if history.last_failure.is_some() && cib::roll_out_of(situation.cib, id).is_some() {
         let fatal = operations.iter_mut().filter(|it| it.exit_code == Outcome::NotConfigured.code());
         fatal.for_each(|it| it.exit_code = Outcome::InvalidParameter.code());
+    }
+    if is_start_retried(situation, node, id, history) {
+        let failed = operations.iter_mut().filter(|it| it.name == OperationName::Start && it.exit_code != 0);
+        failed.for_each(|it| it.status = OperationStatus::FailedForNow);
     }
     if history.was_probed_early() && situation.cib.has_prerequisites_on(node, id) {
         operations.clear();

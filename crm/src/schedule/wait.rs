@@ -58,7 +58,8 @@ pub enum Wait {
     #[error("job {0} must end first")]
     Job(JobId, u64),
     /// A service that keeps failing must not occupy its node and the cluster.
-    #[error("{resource} failed {failures} times in a row on {node}; next attempt {} after the last failure",
+    #[error("{resource} failed {} on {node}; next attempt {} after the last failure",
+        if *.failures == 1 { "once".to_owned() } else { format!("{} times in a row", .failures) },
         format_duration(*.length))]
     Pause {
         /// Failed resource.

@@ -368,9 +368,11 @@ pub(super) fn has_lasting_effect(cib: &Cib, now: &Facts<'_>, resource: &Resource
         report.outcome.is_agent_error()
             || cib.cluster().reported_options(resource, report).on_fail == Some(OnFail::Stop)
     };
+    let is_retried = |name| name == OperationName::Start && history.setbacks.count > 0 && cib.retries_start(resource);
     threshold.is_some_and(|it| it > 0 && i64::from(history.failure_count()) >= it)
-        || history.failures.iter().any(|it| it.fatal)
-        || history.last_failure.as_ref().is_some_and(|it| is_hard(&it.report))
+        || cib.avoided_role(resource, history).is_some()
+        || history.failures.iter().any(|it| it.fatal && !is_retried(it.key.name))
+        || history.last_failure.as_ref().is_some_and(|it| is_hard(&it.report) && !is_retried(it.report.name))
         || history.records.iter().max_by_key(|it| it.call).is_some_and(|it| {
             it.is_failure() && (it.report.interval.is_none() || cib.cluster().ignores_failure(resource, &it.report))
         })

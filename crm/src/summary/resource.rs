@@ -370,7 +370,9 @@ fn placement_note(
 ) -> Option<String> {
     let wanted = schedule?.placement.get(name)?;
     if wanted.is_empty() || schedule?.intended.contains(name) {
-        let mut why = vec![crate::schedule::format_reasons(schedule?, name)];
+        let (plan, pause) = (schedule?, schedule?.waits.pause(name).map(ToString::to_string));
+        let pause = pause.filter(|_| !plan.intended.contains(name));
+        let mut why = vec![pause.unwrap_or_else(|| crate::schedule::format_reasons(plan, name))];
         let mut unable: Vec<(String, Vec<&NodeId>)> = Vec::new();
         for (node, text) in places.iter().filter_map(|place| Some((place.node, agent_error(place.history)?))) {
             match unable.iter_mut().find(|(known, _)| *known == text) {

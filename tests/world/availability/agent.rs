@@ -38,6 +38,8 @@ pub(super) struct Services {
     pub(super) recent: BTreeSet<(usize, usize)>,
     /// `true` if the clone was changed in a cluster at rest, and no fault has followed. A fault may pause a roll-out.
     pub(super) is_roll_out_undisturbed: bool,
+    /// Services and the hosts on which they fail: at their start, or with `false` just after it.
+    pub(super) broken: BTreeMap<(usize, usize), bool>,
 }
 
 impl Intent {
@@ -90,6 +92,13 @@ impl Services {
         rng.choice(places).map(|it| self.running.remove(&it));
     }
 
+    /// Ends the last member of a unit, and lets it fail on all hosts.
+    pub(super) fn break_unit(&mut self, unit: usize, hosts: usize, fails_to_start: bool) {
+        let service = UNITS[unit].members[UNITS[unit].members.len() - 1];
+        self.running.retain(|it, _| it.service != service);
+        self.broken.extend((0..hosts).map(|host| ((service, host), fails_to_start)));
+    }
+
     pub(super) fn hiccup(&mut self, unit: usize, intent: &Intent, now: u64) {
         let copy = self.running.iter_mut().find(|(it, _)| it.service == unit + 1);
         if let Some((_, it)) = copy.filter(|_| intent.units[unit].tolerates_failures) {
@@ -132,6 +141,7 @@ impl Services {
                 return missing;
             }
             (ServiceAction::Start, _) if is_unmounted => return 1,
+            (ServiceAction::Start, _) if let Some(&fails) = self.broken.get(&(service, host)) => return fails.into(),
             (ServiceAction::Stop, _) if service == FS && self.runs(DB, host) => return 1,
             (ServiceAction::Start, _) => self.start(place, false),
             (ServiceAction::Stop, _) => _ = self.running.remove(&place),

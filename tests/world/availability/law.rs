@@ -7,12 +7,17 @@ use crate::checks::{Verdict, Violation};
 use crate::cluster::MACHINES;
 
 /// Checks that each enabled and managed unit runs with its present definition: on one healthy node, and the clone on
-/// all of them. A node is healthy if it is `up`, has the software, and no operator has ruled it out.
+/// all of them. A node is healthy if it is `up`, has software that works, and no operator has ruled it out.
 pub(super) fn a_service_that_can_run_runs(Workload { intent, services, .. }: &Workload, up: &[bool]) -> Verdict {
     for (unit, setup) in intent.units.iter().enumerate().filter(|(_, it)| !it.is_deleted && !it.is_disabled) {
         let is_healthy = |host: &usize| {
             let is_excluded = [&setup.lacking, &setup.avoided, &setup.banned].iter().any(|it| it.contains(host));
-            up[*host] && !is_excluded && intent.modes[*host].is_none() && !intent.is_unmanaged(unit, *host)
+            let is_broken = UNITS[unit].members.iter().any(|it| services.broken.contains_key(&(*it, *host)));
+            up[*host]
+                && !is_broken
+                && !is_excluded
+                && intent.modes[*host].is_none()
+                && !intent.is_unmanaged(unit, *host)
         };
         // The operator is responsible for a service that ran on a node which is now in maintenance mode.
         let is_left = services.recent.iter().any(|&(it, host)| it == unit && intent.is_unmanaged(unit, host));

@@ -40,6 +40,10 @@ pub(super) enum Fault {
     End(usize),
     /// The check of a service with `tolerated-failures` fails for some seconds.
     Hiccup(usize),
+    /// A service fails on all hosts for a while: at its start, or with `false` just after it.
+    Break(usize, bool),
+    /// The cause of these failures ends on one host, or on all.
+    Repair(Option<usize>),
     StopByHand(usize),
     StartByHand(usize),
     /// A host loses power until its return.
@@ -60,7 +64,7 @@ impl Step {
         match self {
             Step::Fault(Fault::StopByHand(_) | Fault::StartByHand(_)) | Step::Command(Command::ConfirmOff(_)) => true,
             Step::Fault(Fault::BreakDisk(_, is_broken)) => is_broken,
-            Step::Fault(Fault::Return(_)) => false,
+            Step::Fault(Fault::Return(_) | Fault::Repair(_)) => false,
             Step::Fault(_) | Step::Command(Command::PermitReboot(_) | Command::Reboot(_)) => hosts == 2,
             Step::Command(_) => false,
         }
@@ -193,6 +197,10 @@ impl Workload {
                     steps.extend([faults[rng.usize(..faults.len())], F::Return(other)]);
                 }
                 (steps.into_iter().chain([F::BreakDisk(host, false)]).map(Cause).collect(), None)
+            }
+            18 => {
+                let steps = [F::Break(unit, rng.bool()), F::Repair(rng.bool().then_some(host)), F::Repair(None)];
+                (steps.map(Cause).to_vec(), None)
             }
             _ => (vec![single[rng.usize(..single.len())]], None),
         };

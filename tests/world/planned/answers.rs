@@ -301,6 +301,8 @@ impl World {
         let Some(truth) = self.truth_mut() else { return true };
         // A fault soon after a roll-out counts against the release. The operator decides whether to try it again.
         truth.needs_cleanup |= is_stuck;
+        // After a crash loop, the node stays the last choice until a cleanup.
+        truth.needs_cleanup |= status.failures.iter().any(|it| it.count >= 3 && !it.is_over);
         truth.since.get_or_insert(*wall_range(now, (SECOND, 0)).start());
         truth.surprises = truth.undetected.iter().map(|it| SERVICES[it.service]).collect();
         (truth.before, truth.is_accepted, truth.calls) = (Some(status.clone()), false, Vec::new());

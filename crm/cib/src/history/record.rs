@@ -507,7 +507,9 @@ impl History {
         self.last_failure.take_if(|record| record.key() == key);
     }
 
-    pub(crate) fn last_call(&self) -> u64 {
+    /// Returns the number of the last result. Results of all nodes are numbered in one sequence.
+    #[must_use]
+    pub fn last_call(&self) -> u64 {
         self.records.iter().map(|record| record.call).max().unwrap_or(0)
     }
 

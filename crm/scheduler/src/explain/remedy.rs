@@ -5,8 +5,8 @@ use super::{Explainer, Explanation, Remedy};
 use crate::assign::ledger::{ScoreCause, ScoreChange};
 use crate::index::ResourceIx;
 use crate::reason::{
-    BAN_CONSTRAINT, JOB_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT,
-    Reason, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT, describe_constraint,
+    BAN_CONSTRAINT, FAILING_CONSTRAINT, JOB_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, REBALANCE_CONSTRAINT,
+    ROLL_OUT_CONSTRAINT, Reason, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT, describe_constraint,
 };
 use crate::role::Role;
 use config::Score;
@@ -111,6 +111,9 @@ impl Explainer<'_, '_> {
             }
             ScoreCause::Location(at) if self.constraints.locations[*at].id == UNSTABLE_CONSTRAINT => {
                 Some(Remedy::new("paceline status".to_owned(), "shows the problem of that node, and how to end it"))
+            }
+            ScoreCause::Location(at) if self.constraints.locations[*at].id == FAILING_CONSTRAINT => {
+                self.remedy_for(&ScoreChange { cause: ScoreCause::Ban(Reason::Failed), ..entry.clone() })
             }
             ScoreCause::Location(at) if self.constraints.locations[*at].id == JOB_CONSTRAINT => None,
             ScoreCause::Location(at) => {

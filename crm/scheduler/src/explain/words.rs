@@ -104,7 +104,7 @@ impl Explainer<'_, '_> {
     fn describe_failures(&self, resource: ResourceIx, node: NodeIx, count: i64, threshold: i64) -> String {
         let endless = |number: i64| number >= i64::from(crate::assign::score::MANDATORY);
         let times = match count {
-            count if endless(count) => "and is not tried again".to_string(),
+            count if endless(count) => "in a way that excludes the node".to_string(),
             1 => "once".to_string(),
             count => format!("{count} times"),
         };

@@ -3,7 +3,7 @@
 
 use super::THREE;
 use super::cluster::{Cluster, node, resource, service};
-use api::control::ControlRequest;
+use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
 use api::summary::{ClusterActivity, ResourceCondition};
 use std::time::Duration;
@@ -21,7 +21,7 @@ fn a_mistyped_unit_gets_nobody_fenced_and_stops_nothing_else() {
     assert_eq!(cluster.fenced, []);
     assert!(cluster.place("web").is_some());
     assert_eq!((cluster.ordered("gamma", "stop web"), cluster.ordered("gamma", "start web")), (0, 1));
-    assert_eq!(cluster.ordered("gamma", "start cron"), 3, "once on each node");
+    assert!((3..=16).contains(&cluster.ordered("gamma", "start cron")), "on each node, and then with pauses");
     let summary = cluster.summary("alpha");
     assert_eq!((summary.resources[1].state, summary.failures.len()), (ResourceCondition::Failed, 3), "{summary:#?}");
     // cron runs nowhere, so it can be removed from the cluster file.
@@ -120,7 +120,8 @@ fn the_failure_that_a_node_was_fenced_for_is_over_with_another_definition() {
 
 #[test]
 fn restarts_that_do_not_help_pause_longer_each_time() {
-    let mut cluster = Cluster::new(THREE, &super::cluster::file(THREE, &service("web")));
+    let web = service("web") + "avoid = [\"beta\", \"gamma\"]\n";
+    let mut cluster = Cluster::new(THREE, &super::cluster::file(THREE, &web));
     cluster.failing.insert("check web".to_owned());
     cluster.join(&[THREE]);
     cluster.settle();
@@ -161,4 +162,138 @@ fn a_service_is_not_drawn_back_for_ever_to_a_node_where_it_fails() {
     cluster.failing.clear();
     cluster.pass(60 * MINUTE);
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"), "it is tried again, and stays");
+}
+
+/// Returns a cluster in which `web` must run with `db`, and both run on alpha, which they prefer.
+fn web_with_database(options: &str) -> Cluster {
+    let prefer = "prefer = { alpha = 1000 }\n";
+    let rest = format!("{}{prefer}{}{prefer}with = \"db\"\n{options}", service("db"), service("web"));
+    let cluster = Cluster::started(THREE, &rest);
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
+    cluster
+}
+
+fn problems(cluster: &mut Cluster) -> Vec<String> {
+    api::health::sorted_problems(&cluster.summary("beta")).into_iter().map(|it| it.text).collect()
+}
+
+fn incidents(cluster: &Cluster) -> u64 {
+    cluster.nodes[&node("beta")].cib().durable.last_incident
+}
+
+#[test]
+fn a_crash_loop_moves_with_its_database_and_stays_away() {
+    let mut cluster = web_with_database("");
+    cluster.running.retain(|(_, name)| name != "web");
+    cluster.pass(3 * MINUTE);
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"), "one crash is no loop");
+    let before = incidents(&cluster);
+    cluster.failing.insert("check web on alpha".to_owned());
+    cluster.pass(MINUTE);
+    let place = cluster.place("web").expect("web runs");
+    assert!(place != "alpha" && cluster.place("db") == Some(place.clone()), "{}", cluster.last_events(40));
+    cluster.pass(15 * MINUTE);
+    assert_eq!((cluster.ordered("gamma", "start web"), cluster.ordered("gamma", "start db")), (5, 2));
+    assert_eq!((problems(&mut cluster).len(), incidents(&cluster)), (1, before + 1));
+    let ControlResponse::Situation { situation } = cluster.ask("alpha", ControlRequest::Situation) else { panic!() };
+    let explained = scheduler::explain::explain(&serde_json::from_value(situation).unwrap(), "web", None);
+    assert!(format!("{explained:?}").contains("a crash loop"), "{explained:?}");
+
+    cluster.running.retain(|(_, name)| name != "web");
+    cluster.pass(MINUTE);
+    assert_eq!((cluster.place("web"), incidents(&cluster)), (Some(place), before + 2));
+    cluster.failing.clear();
+    cluster.ask("alpha", ControlRequest::Cleanup { resource: Some(resource("web")), node: None });
+    cluster.pass(MINUTE);
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
+}
+
+#[test]
+fn a_service_that_fails_everywhere_returns_on_any_node_and_rarely_moves_others() {
+    // A crash, a failed start, and a start that reports a missing program.
+    for (call, code, repaired) in [("check", 1, "gamma"), ("start", 1, "beta"), ("start", 127, "alpha")] {
+        let mut cluster = web_with_database("");
+        let starts = |cluster: &Cluster| ["start db", "start web"].map(|it| cluster.ordered("gamma", it));
+        cluster.running.retain(|(_, name)| name != "web");
+        cluster.answers.extend(THREE.iter().map(|it| (format!("{call} web on {it}"), code)));
+        cluster.pass(25 * MINUTE);
+        let before = starts(&cluster);
+        cluster.pass(10 * MINUTE);
+        let [moves, attempts] = [0, 1].map(|at| starts(&cluster)[at] - before[at]);
+        assert!(moves <= 4 && (8..=15).contains(&attempts), "{call} {code}: {moves} moves, {attempts} attempts");
+        assert_eq!((problems(&mut cluster).len(), incidents(&cluster)), (1, 1), "{call} {code}");
+        cluster.answers.remove(&format!("{call} web on {repaired}"));
+        cluster.pass(13 * MINUTE);
+        let before = starts(&cluster);
+        cluster.pass(2 * MINUTE);
+        assert_eq!(cluster.place("web").as_deref(), Some(repaired), "{call} {code}");
+        assert_eq!((starts(&cluster), problems(&mut cluster).len()), (before, 1), "{call} {code}");
+    }
+}
+
+#[test]
+fn a_failed_start_is_repeated_on_the_only_node() {
+    let mut cluster = web_with_database("avoid = [\"beta\", \"gamma\"]\n");
+    cluster.running.retain(|(_, name)| name != "web");
+    cluster.failing.insert("start web".to_owned());
+    cluster.pass(10 * MINUTE);
+    let note = cluster.summary("beta").resources.remove(1).note.unwrap_or_default();
+    assert!(note.contains("next attempt 1m after"), "{note}");
+    cluster.failing.clear();
+    cluster.pass(3 * MINUTE);
+    assert_eq!((cluster.place("web").as_deref(), problems(&mut cluster)), (Some("alpha"), Vec::new()));
+}
+
+#[test]
+fn options_about_failures_replace_the_default() {
+    let pacemaker = "[properties]\npacemaker-defaults = true\n";
+    for options in ["migration-threshold = 0\n", "migration-threshold = 100\n", pacemaker] {
+        let mut cluster = web_with_database(options);
+        cluster.failing.insert("check web on alpha".to_owned());
+        cluster.pass(2 * MINUTE);
+        assert_eq!(cluster.ordered("gamma", "start db"), 1, "{options}");
+    }
+    let fatal = "[properties]\nstart-failure-is-fatal = true\n";
+    for options in ["migration-threshold = 5\n", "failure-timeout = \"1h\"\n", fatal, pacemaker] {
+        let mut cluster = web_with_database(options);
+        cluster.running.retain(|(_, name)| name != "web");
+        cluster.failing.insert("start web".to_owned());
+        cluster.pass(2 * MINUTE);
+        assert_eq!(cluster.ordered("gamma", "start web"), 1 + 3, "{options}");
+    }
+    let mut cluster = web_with_database("failure-timeout = \"2m\"\n");
+    cluster.failing.insert("check web on alpha".to_owned());
+    cluster.pass(MINUTE);
+    assert_ne!(cluster.place("web").as_deref(), Some("alpha"));
+    cluster.failing.clear();
+    cluster.pass(10 * MINUTE);
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"), "the failures have expired");
+}
+
+#[test]
+fn an_instance_in_a_crash_loop_moves_only_to_a_free_node() {
+    for replicas in [2, 3] {
+        let clone = format!("{}[clones.all]\nresource = \"many\"\nreplicas = {replicas}\n", service("many"));
+        let mut cluster = Cluster::started(THREE, &clone);
+        cluster.failing.insert("check many on alpha".to_owned());
+        cluster.pass(2 * MINUTE);
+        assert_eq!(cluster.ordered("gamma", "start many on alpha") > 3, replicas == 3);
+        assert_eq!(["beta", "gamma"].map(|it| cluster.ordered("gamma", &format!("start many on {it}"))), [1, 1]);
+        assert_eq!(problems(&mut cluster).len(), 1, "{:?}", problems(&mut cluster));
+    }
+}
+
+#[test]
+fn a_primary_in_a_crash_loop_becomes_a_replica() {
+    let mut cluster = Cluster::started(THREE, super::clones::PROMOTABLE);
+    for _ in 0..20 {
+        cluster.set_attribute("alpha", "master-many", Some("1000"));
+        cluster.set_attribute("beta", "master-many", Some("10"));
+        if cluster.promoted.remove(&(node("alpha"), "many".to_owned())) {
+            cluster.running.remove(&(node("alpha"), "many".to_owned()));
+        }
+        cluster.pass(Duration::from_secs(15));
+    }
+    assert_eq!(cluster.ordered("gamma", "promote many on alpha"), 3, "{}", cluster.last_events(40));
+    assert_eq!((cluster.running.len(), cluster.promoted.len()), (3, 1));
 }

@@ -49,17 +49,17 @@ fn a_start_that_failed_is_tried_again_once_its_command_line_is_another() {
     let mut cluster = Cluster::new(THREE, &file(THREE, &web));
     cluster.failing.insert("start web".to_owned());
     cluster.join(&[THREE]);
-    cluster.pass(Duration::from_secs(30));
+    cluster.pass(Duration::from_secs(4));
     assert_eq!(cluster.place("web"), None);
     assert_eq!(cluster.summary("alpha").failures.len(), 1);
     cluster.failing.clear();
     let apply = |rest: &str| ControlRequest::apply(file(THREE, rest), None);
-    // After an unrelated change the service stays away from the node where it failed.
+    // After an unrelated change the pause after the failed start continues.
     cluster.ask("alpha", apply(&(web.clone() + "[properties]\nstop-all-resources = false\n")));
-    cluster.pass(Duration::from_secs(30));
+    cluster.pass(Duration::from_secs(4));
     assert_eq!(cluster.place("web"), None);
     cluster.ask("alpha", apply(&web.replace("\"up\"", "\"up --now\"")));
-    cluster.pass(Duration::from_secs(30));
+    cluster.pass(Duration::from_secs(4));
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
     assert!(cluster.summary("alpha").failures.is_empty());
 }

@@ -71,6 +71,7 @@ use report::announcer::{self, Announcer};
 use report::blackout::PossibleBlackout;
 use report::risks::Risks;
 use report::status_line;
+use resource_agents::UnitGuards;
 use resource_agents::{Executor, InvocationResult};
 use scheduler_request::{Requester, ResultContent};
 use shutdown::daemon_restart::{self, DaemonRestarts};
@@ -336,6 +337,17 @@ impl Node {
     #[must_use]
     pub fn is_rebooting(&self) -> bool {
         reboot::is_rebooting(&self.member)
+    }
+
+    /// Returns the guards of units on this host. Without quorum, the CIB may be out of date, so this returns `None`.
+    #[must_use]
+    pub fn unit_guards(&self) -> Option<UnitGuards> {
+        let cib = self.cib();
+        if self.member.controller.is_dismissed() || !cib.config.nodes.contains_key(self.name()) {
+            return Some(UnitGuards::default());
+        }
+        let is_lifted = cib.cluster().manages_nothing(self.name());
+        self.is_quorate().then(|| UnitGuards { units: executor::guarded_units(cib), is_lifted })
     }
 
     /// Returns the watchdog that must reset this node, if the cluster file has one. It is not used in maintenance mode.

@@ -38,7 +38,7 @@ use cib::RemoteReboot;
 use config::{Job, NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
 use membership::Term;
-use resource_agents::{Operation, OrderId};
+use resource_agents::{Operation, OrderId, UnitGuards};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -117,6 +117,9 @@ pub struct ViewNotice {
     /// Services that may be unmanaged.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unmanaged: BTreeSet<ResourceId>,
+    /// Guards of units on the remote node. With `None`, it keeps those that it has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub guards: Option<UnitGuards>,
     /// Watchdog that must reset the remote node when its lease ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub watchdog: Option<Watchdog>,

@@ -89,7 +89,7 @@ struct EventLoop {
     guests: GuestCredentials,
     /// Channel for heartbeats from the ring thread.
     pulse: mpsc::UnboundedSender<Option<RingId>>,
-    /// Set if the status line for the service manager may have changed.
+    /// Set if the status line for the service manager or the guards of units may have changed.
     news: bool,
 }
 
@@ -437,6 +437,7 @@ impl EventLoop {
     fn notify_manager(&mut self) {
         if std::mem::take(&mut self.news) {
             self.host.manager.report_status(self.node.status_line());
+            self.host.apply_guards(self.node.unit_guards().as_ref());
         }
         if self.node.is_leaving() {
             self.host.prepare_shutdown();
@@ -487,6 +488,7 @@ impl EventLoop {
             return;
         }
         self.next_check = Instant::now() + keys::CHECK_INTERVAL;
+        self.host.apply_guards(self.node.unit_guards().as_ref());
         self.host_checks.request(&self.node.cib().config);
         let sender = self.ring_status.clone();
         // Sending fails only when the daemon ends.

@@ -15,7 +15,7 @@ use api::control::{ControlResponse, Refusal};
 use config::{Config, ResourceId};
 use crm::shell::{ClientId, Moment, StopKind};
 use nix::unistd::AccessFlags;
-use resource_agents::InvocationResult;
+use resource_agents::{InvocationResult, UnitGuards};
 use resource_agents_io::{
     ExitWatcher, InvocationRecords, RunQueue, Runner, RunnerOptions, ServiceOptions, Services, watch_pressure,
 };
@@ -41,6 +41,8 @@ pub(crate) struct Host<K, I> {
     pub(crate) key: HostKey,
     pub(crate) run_queue: RunQueue,
     permissions: SocketPermissions,
+    /// Queue for the guards of units, if this is the daemon that systemd runs.
+    guards: Option<std::sync::mpsc::Sender<UnitGuards>>,
     pub(crate) watchdog: WatchdogDriver,
     pub(crate) manager: ServiceManager,
     /// Queue for the inputs that tasks and threads have for the node.
@@ -111,7 +113,9 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
             prefix: local.container_prefix.clone(),
             runner: runner.clone(),
         };
+        let manager = ServiceManager::detect();
         let host = Host {
+            guards: (manager.is_present() && !is_in_sandbox()).then(crate::unit_guards::start_writer).transpose()?,
             agent_env: runner.env.clone(),
             invocations: Runner::new(runner, result_sender.clone()),
             services: Services::new(services, result_sender, changed_sender),
@@ -122,7 +126,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
             run_queue: RunQueue::default(),
             permissions,
             watchdog: WatchdogDriver::new(Arc::clone(&events.watchdog_news)),
-            manager: ServiceManager::detect(),
+            manager,
             inputs: input_sender,
         };
         Ok((host, events))
@@ -131,6 +135,14 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
     pub(crate) fn apply_config(&mut self, config: &Arc<Config>) {
         self.permissions.apply_config(config);
         self.services.apply_config(config);
+    }
+
+    /// Replaces the guards of units. With `None`, the node does not know the active ones, and keeps those on its disk.
+    pub(crate) fn apply_guards(&self, guards: Option<&UnitGuards>) {
+        if let Some((guards, writer)) = guards.zip(self.guards.as_ref()).filter(|it| self.services.set_guards(it.0)) {
+            // The thread runs as long as its queue exists.
+            let _ = writer.send(guards.clone());
+        }
     }
 
     /// Returns the next time at which the service manager or the watchdog needs a heartbeat.

@@ -1,5 +1,5 @@
 //! Finds what resources of the cluster file lack on this host: agents, programs, systemd units and container images.
-//! Also finds units that run, and those that systemd starts at boot, and agents that were updated.
+//! Also finds units that run, and agents that were updated.
 //!
 //! These can change at any time. A thread regularly compares the times of the directories that contain them. It starts
 //! `systemctl` and container engines only after a change.
@@ -32,7 +32,7 @@ use std::time::{Duration, SystemTime};
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::mpsc::UnboundedSender;
 
-/// Directories of unit files, and the parents of those that enable units.
+/// Directories of unit files.
 const UNIT_DIRECTORIES: [&str; 4] =
     ["/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
 
@@ -213,7 +213,7 @@ fn read_times(config: &Config, ocf_root: &Path) -> Vec<Option<SystemTime>> {
     let mut directories: Vec<PathBuf> = Vec::new();
     let agents = || config.resources.values();
     if units(&config.resources).next().is_some() {
-        directories.extend(with_subdirectories(&UNIT_DIRECTORIES));
+        directories.extend(UNIT_DIRECTORIES.map(PathBuf::from));
     }
     if agents().any(|agent| matches!(agent, AgentRef::Service(Service::Container(_)))) {
         directories.extend(with_subdirectories(&IMAGE_DIRECTORIES));
@@ -273,7 +273,7 @@ fn find_problems(agents: &Agents, ocf_root: &Path, programs: &Programs) -> Vec<H
         problems.extend(kind.map(|kind| HostProblem { resource: resource.clone(), kind }));
     }
     if !units.is_empty() {
-        let show = ["show", "--property=LoadState,UnitFileState", "--"];
+        let show = ["show", "--property=LoadState", "--"];
         let shown = programs.run("systemctl", show.into_iter().chain(units.keys().copied()));
         problems.extend(match shown.exit {
             Exit::TimedOut => {
@@ -296,8 +296,6 @@ fn unit_problems(units: &BTreeMap<&str, &ResourceId>, shown: &str) -> Vec<HostPr
             ProblemKind::MissingUnit(unit)
         } else if has("LoadState=masked") {
             ProblemKind::MaskedUnit(unit)
-        } else if has("UnitFileState=enabled") {
-            ProblemKind::EnabledUnit(unit)
         } else {
             return None;
         };
@@ -355,16 +353,14 @@ mod tests {
     }
 
     #[test]
-    fn units_that_are_missing_masked_or_enabled_are_problems() {
+    fn units_that_are_missing_or_masked_are_problems() {
         let names = ["db", "shop", "site", "web"].map(id);
         let units = ["a.service", "b.service", "c.service", "d.service"].into_iter().zip(&names).collect();
-        let shown = "LoadState=loaded\nUnitFileState=enabled\n\nLoadState=masked\nUnitFileState=masked\n\n\
-                     LoadState=loaded\nUnitFileState=disabled\n\nLoadState=not-found\nUnitFileState=\n";
+        let shown = "LoadState=loaded\n\nLoadState=masked\n\nLoadState=loaded\n\nLoadState=not-found\n";
         let found = unit_problems(&units, shown).into_iter().map(|it| (it.resource.to_string(), it.kind));
         assert_eq!(
             found.collect::<Vec<_>>(),
             [
-                ("db".to_owned(), ProblemKind::EnabledUnit("a.service".to_owned())),
                 ("shop".to_owned(), ProblemKind::MaskedUnit("b.service".to_owned())),
                 ("web".to_owned(), ProblemKind::MissingUnit("d.service".to_owned())),
             ]

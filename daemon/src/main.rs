@@ -52,6 +52,7 @@ mod steps;
 mod summaries;
 mod task_thread;
 mod tools;
+mod unit_guards;
 mod watchdog;
 
 use anyhow::{Context, Result, bail};

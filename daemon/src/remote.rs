@@ -101,6 +101,7 @@ pub async fn run(
     key_checks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let (reason, kind) = loop {
         addresses.apply_config(&daemon.config);
+        daemon.host.apply_guards(daemon.node.unit_guards());
         images.set_names(daemon.node.image_names());
         daemon.host.manager.report_status(daemon.node.status_line());
         if daemon.node.is_leaving() {

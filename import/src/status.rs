@@ -126,6 +126,7 @@ fn read_histories<'a>(
             restart: None,
             over_fencing_limit: false,
             unconfirmed: false,
+            is_foreign: false,
             operations: Vec::new(),
         };
         xml.for_each_child(&element, &mut |xml, child| {

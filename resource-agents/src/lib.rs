@@ -6,6 +6,7 @@ mod advice;
 pub mod call;
 mod command;
 mod executor;
+mod guard;
 mod invocation;
 mod last_seen;
 mod log;
@@ -22,6 +23,7 @@ mod unit;
 pub use address::{AddressLocation, Interface, is_host_address, locate_address};
 pub use advice::{Advice, AdvisedMonitor, find_pid_file};
 pub use executor::{Executor, ExecutorOptions, Input, MAX_ORDER_GAP, Output, STOP_CHECK_TIME};
+pub use guard::{GuardedUnit, UnitGuards};
 pub use invocation::{
     Exit, ExitCodes, Invocation, InvocationId, InvocationResult, LeftoverPolicy, OUTPUT_LIMIT, StartError,
     quote_stdin_value,

@@ -35,7 +35,7 @@ use postgresql::{faults, guide, hostile, tls};
 use random::{chaos, drawn};
 use services::{
     agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ocf_contract, ownership,
-    planned_work, racks, renamed, replicas, replication, site, starts, systemd,
+    planned_work, racks, renamed, replicas, replication, site, starts, systemd, unit_guard,
 };
 use std::process::ExitCode;
 
@@ -95,6 +95,9 @@ fn untimed_tests() -> Vec<Test> {
         ("addresses: no network manager", Needs::Long(managers::FILES), || managers::survive(&managers::NONE)),
         ("addresses: systemd-networkd", Needs::Long(managers::FILES), || managers::survive(&managers::NETWORKD)),
         ("addresses: NetworkManager", Needs::Long(managers::FILES), || managers::survive(&managers::NETWORK_MANAGER)),
+        ("systemd: guards of units", Needs::Long(systemd::FILES), unit_guard::with_package),
+        ("systemd: guards on a remote node", Needs::Long(systemd::FILES), unit_guard::on_remote_node),
+        ("Debian 13: guards of units", Needs::Debian13(systemd::FILES), unit_guard::with_package),
         ("systemd: managed units", Needs::Root(systemd::FILES), systemd::managed),
         ("hosts: a RabbitMQ cluster", Needs::Root(broker::FILES), broker::find_each_other),
         ("hosts: fencing by closing a port", Needs::Root(port::NEEDED), port::closed_and_opened),

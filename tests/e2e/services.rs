@@ -20,3 +20,4 @@ pub mod replication;
 pub mod site;
 pub mod starts;
 pub mod systemd;
+pub mod unit_guard;

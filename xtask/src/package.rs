@@ -40,12 +40,21 @@ const COCKPIT: &str = "usr/share/cockpit/paceline";
 
 /// Scripts of the package, with their names in Debian and in RPM. An upgrade does not restart the daemon: operators
 /// decide when to do that (docs/operations/upgrade.md). Before the package is removed, the node leaves its cluster in
-/// order.
+/// order, and the guards of managed units are deleted.
 /// Its units stay enabled for the case that the package is installed again.
 const SCRIPTS: [(&str, &str, &str); 3] = [
     ("postinst", "post", "systemd-sysusers paceline.conf\nsystemctl daemon-reload"),
     // Debian calls this with `remove`, RPM with the number of installed versions that remain.
-    ("prerm", "preun", "case $1 in remove | 0) systemctl stop pacelined paceline-arbiter paceline-metrics ;; esac"),
+    (
+        "prerm",
+        "preun",
+        "case $1 in remove | 0)\n\
+         systemctl stop pacelined paceline-arbiter paceline-metrics\n\
+         for units in /etc/systemd/system /run/systemd/system; do\n\
+         rm -f $units/*.d/paceline-guard.conf $units/paceline-guard@.service\n\
+         done ;;\n\
+         esac",
+    ),
     ("postrm", "postun", "systemctl daemon-reload"),
 ];
 

@@ -153,7 +153,7 @@ impl Args {
         summary.jobs.retain(|job| summary.resources.iter().any(|it| it.has_name(&job.with)));
         summary.fencing.retain(|fencing| is_shown(fencing.node.as_str()));
         summary.failures.retain(|it| is_shown(it.resource.base_name()) || is_shown(it.node.as_str()));
-        summary.risks.retain(|risk| is_shown(&risk.subject));
+        summary.risks.retain(|risk| risk.subject.split(' ').any(is_shown));
         summary.overrides.retain(|set| set.what.split(' ').take(1).chain(set.undo.split(' ')).any(is_shown));
         Ok(is_up)
     }

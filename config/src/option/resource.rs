@@ -96,7 +96,9 @@ pub(crate) const META: &[Opt] = &[
     Opt::new(
         "multiple-active",
         ValueKind::Choice(MultipleActive::WORDS),
-        OptionDefault::Choice("stop-start"),
+        OptionDefault::Unset(
+            "a copy that the cluster has not started is stopped, if its own is healthy; otherwise `stop-start`",
+        ),
         "Reaction if the resource is active on several nodes. `stop-start`: stop all instances, and start one. \
          `stop-unexpected`: stop all instances except the expected one. `stop-only`: stop all instances. `block`: \
          change nothing.",

@@ -752,8 +752,9 @@ pub(crate) static PROPERTIES: Section = Section {
             "pacemaker-defaults",
             ValueKind::Bool,
             OptionDefault::Bool(false),
-            "Use Pacemaker's defaults for unset options where they differ: `stickiness` is 0, or 1 for clones, there \
-             are no default monitors, a crash loop stays on its node, and a failed start is not repeated.",
+            "Use Pacemaker's defaults for unset options where they differ: `stickiness` is 0, or 1 for clones, \
+             `multiple-active` is `stop-start`, there are no default monitors, a crash loop stays on its node, and a \
+             failed start is not repeated.",
         )
         .also_tried(&["peer-defaults"]),
     ],

@@ -79,8 +79,6 @@ pub enum ProblemKind {
     NoMessageBus,
     /// This systemd unit is active. That is a problem only if the cluster did not start it here.
     ActiveUnit(String),
-    /// systemd also starts this unit at boot.
-    EnabledUnit(String),
 }
 
 impl ProblemKind {
@@ -92,10 +90,7 @@ impl ProblemKind {
             ProblemKind::MissingUnit(unit) => Some(format!("there is no unit {unit}")),
             ProblemKind::MaskedUnit(unit) => Some(format!("{unit} is masked")),
             ProblemKind::MissingImage { image, .. } => Some(format!("the image {image} is missing")),
-            ProblemKind::Hangs(_)
-            | ProblemKind::NoMessageBus
-            | ProblemKind::ActiveUnit(_)
-            | ProblemKind::EnabledUnit(_) => None,
+            ProblemKind::Hangs(_) | ProblemKind::NoMessageBus | ProblemKind::ActiveUnit(_) => None,
         }
     }
 }
@@ -114,14 +109,6 @@ impl HostProblem {
                 );
                 return Risk::new(RiskKind::RunsTwice, format!("{resource} on {node}"), text)
                     .with_remedy(format!("systemctl stop {unit}"));
-            }
-            ProblemKind::EnabledUnit(unit) => {
-                let text = format!(
-                    "systemd starts {unit} on {node} at boot in addition to the cluster, so {resource} can run twice. \
-                     Run on {node}"
-                );
-                return Risk::new(RiskKind::BootUnit, format!("{unit} on {node}"), text)
-                    .with_remedy(format!("systemctl disable {unit}"));
             }
             ProblemKind::MissingFile(_) | ProblemKind::MissingUnit(_) => (missing, "install it".to_owned()),
             ProblemKind::MaskedUnit(unit) => (missing, format!("systemctl unmask {unit}")),
@@ -149,8 +136,6 @@ pub enum RiskKind {
     Alert,
     /// The arbiter cannot be reached or does not accept a node.
     Arbiter,
-    /// systemd starts a unit at boot that the cluster manages.
-    BootUnit,
     /// A certificate is not renewed, or the keys on a disk are wrong.
     Certificate,
     /// The clock of a node differs from the others.
@@ -194,11 +179,10 @@ pub enum RiskKind {
 
 impl RiskKind {
     /// All kinds that this release knows.
-    pub const ALL: [RiskKind; 22] = [
+    pub const ALL: [RiskKind; 21] = [
         RiskKind::Address,
         RiskKind::Alert,
         RiskKind::Arbiter,
-        RiskKind::BootUnit,
         RiskKind::Certificate,
         RiskKind::Clock,
         RiskKind::Configuration,
@@ -226,7 +210,6 @@ impl RiskKind {
             RiskKind::Address => "address",
             RiskKind::Alert => "alert",
             RiskKind::Arbiter => "arbiter",
-            RiskKind::BootUnit => "boot-unit",
             RiskKind::Certificate => "certificate",
             RiskKind::Clock => "clock",
             RiskKind::Configuration => "configuration",

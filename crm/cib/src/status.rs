@@ -298,6 +298,17 @@ impl History {
         changes.map(|record| record.wall_ms).max().or(self.kept_since_ms)
     }
 
+    /// Returns `true` if the service may run, but the cluster has neither started it nor begun to monitor it.
+    #[must_use]
+    pub fn is_foreign(&self) -> bool {
+        let is_own = |it: &OperationRecord| match it.report.name {
+            OperationName::Monitor => it.report.interval.is_some() && it.report.expect.is_running(),
+            name => name != OperationName::Stop,
+        };
+        let is_starting = self.pending.values().any(|it| it.key.name.brings_up());
+        self.may_run() && self.kept_since_ms.is_none() && !is_starting && !self.records.iter().any(is_own)
+    }
+
     pub(crate) fn last_record(&self) -> Option<&OperationRecord> {
         self.records.iter().max_by_key(|record| record.call)
     }

@@ -3,9 +3,9 @@
 use super::{Effect, Member, PartOutput};
 use crate::shell::Moment;
 use cib::{Cib, ServiceNames};
-use config::{Address, Config, OperationName, ResourceId};
-use resource_agents::{Executor, InvocationId, Operation, OrderId};
-use std::collections::BTreeSet;
+use config::{Address, AgentRef, Config, OperationName, ResourceId, Service};
+use resource_agents::{Executor, GuardedUnit, InvocationId, Operation, OrderId};
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Instant;
@@ -95,6 +95,18 @@ impl LocalExecutor {
         let outputs = self.executor.step(now.at, input);
         member.outputs.extend(outputs.into_iter().map(PartOutput::Executor));
     }
+}
+
+/// Returns the units that the cluster manages.
+pub(crate) fn guarded_units(cib: &Cib) -> BTreeMap<String, GuardedUnit> {
+    let definitions = &cib.definitions;
+    let guarded = |(id, agent): (&ResourceId, &AgentRef)| {
+        let AgentRef::Service(Service::Unit(unit)) = agent else { return None };
+        let outermost = ResourceId::new(&definitions.enclosing_chain(id.as_str()).first()?.id).ok()?;
+        let is_managed = definitions.may_be_managed(id) && !cib.status.by_rules.resources.contains(id);
+        is_managed.then(|| (unit.clone(), GuardedUnit { resource: id.clone(), outermost }))
+    };
+    cib.config.resources.iter().filter(|_| !definitions.properties.maintenance_mode).filter_map(guarded).collect()
 }
 
 /// Returns the services that may be unmanaged, by the names that executors know.

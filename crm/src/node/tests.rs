@@ -47,6 +47,7 @@ mod replication;
 mod restarts;
 mod risks;
 mod roll_outs;
+mod second_copies;
 mod secrets;
 mod services;
 mod shared_disk;

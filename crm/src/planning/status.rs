@@ -238,6 +238,7 @@ fn resource_history(
         restart: super::restart::restart_reason(situation, node, id, history),
         over_fencing_limit: situation.cib.fencing().is_spared(id, node),
         unconfirmed: history.ran_when_last_known(),
+        is_foreign: !situation.cib.definitions.properties.pacemaker_defaults && history.is_foreign(),
         operations,
     })
 }

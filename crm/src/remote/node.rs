@@ -70,6 +70,8 @@ pub struct RemoteNode {
     images: FoundImages,
     /// Services that may be unmanaged, as last reported by a member.
     unmanaged: BTreeSet<ResourceId>,
+    /// Guards of units, as last reported by a member.
+    guards: Option<resource_agents::UnitGuards>,
     lease: Lease,
     jobs: RemoteJobs,
     reboot: OwnReboot,
@@ -100,6 +102,7 @@ impl RemoteNode {
             image_names: ImageNames::new(),
             images: FoundImages::new(),
             unmanaged: BTreeSet::new(),
+            guards: None,
             lease: Lease::default(),
             jobs: RemoteJobs::default(),
             reboot: OwnReboot::default(),
@@ -190,6 +193,12 @@ impl RemoteNode {
         &self.image_names
     }
 
+    /// Returns the guards of units on this host, once a member with quorum has reported them.
+    #[must_use]
+    pub fn unit_guards(&self) -> Option<&resource_agents::UnitGuards> {
+        self.guards.as_ref()
+    }
+
     /// Returns `true` if the watchdog may get a heartbeat now.
     #[must_use]
     pub fn has_lease(&self, now: Instant) -> bool {
@@ -242,6 +251,9 @@ impl RemoteNode {
             missing.push(RemoteReport::KeyProblem(self.key_problem.clone()));
         }
         self.unmanaged.clone_from(&notice.unmanaged);
+        if self.guards != notice.guards {
+            self.guards.clone_from(&notice.guards);
+        }
         self.image_names.clone_from(&notice.image_names);
         missing.extend((notice.images != self.images).then(|| RemoteReport::Images(self.images.clone())));
         if notice.needs_inventory {

@@ -14,6 +14,7 @@ mod container_secret;
 mod docker_wrapper;
 mod escaped;
 mod exits;
+mod guard;
 mod neighbours;
 mod network_manager;
 mod output;
@@ -29,6 +30,7 @@ pub use container::{image_command, program_directories};
 pub use docker_wrapper::docker_wrapper;
 pub use escaped::EscapedProcesses;
 pub use exits::ExitWatcher;
+pub use guard::update_guards;
 pub use network_manager::NetworkManager;
 pub use process_identity::ProcessIdentity;
 
@@ -36,7 +38,7 @@ use crate::process::RunnerOptions;
 use crate::process::lock;
 use config::{Config, ResourceId, Service};
 use record::ServiceRecords;
-use resource_agents::{Exit, InvocationResult, Outcome, ServiceAction, ServiceTask};
+use resource_agents::{Exit, InvocationResult, Outcome, ServiceAction, ServiceTask, UnitGuards};
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::path::PathBuf;
@@ -121,6 +123,12 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
     /// Sets the active configuration. Its nodes' addresses are never removed.
     pub fn apply_config(&self, config: &Arc<Config>) {
         self.shared.addresses.apply_config(config);
+    }
+
+    /// Sets the guards that starts of units must respect. Returns `true` if they have changed.
+    pub fn set_guards(&self, guards: &UnitGuards) -> bool {
+        let mut known = lock(&self.shared.units.guards);
+        (known.as_ref() != Some(guards)).then(|| *known = Some(guards.clone())).is_some()
     }
 
     /// Starts a task. Its result follows within its timeout, plus the time to read the output after a failure.

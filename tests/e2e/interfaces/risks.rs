@@ -236,7 +236,9 @@ pub fn on_hosts() -> Result<(), String> {
         move |text: &str| Ok(text.rsplit_once(separator).ok_or(format!("no remedy in: {text}"))?.1.to_owned())
     };
     let twice = ("runs-twice", "site.service was started on beta");
-    produce_on_host(&hosts, "beta", twice, "systemctl start site", last_part("Run on beta: "))?;
+    let start =
+        "rm /etc/systemd/system/site.service.d/paceline-guard.conf; systemctl daemon-reload; systemctl start site";
+    produce_on_host(&hosts, "beta", twice, start, last_part("Run on beta: "))?;
     let missing = ("resource", "localhost/shop:1 is missing");
     let remove = "podman save --quiet --output /run/shop localhost/shop:1 && podman rmi localhost/shop:1";
     produce_on_host(&hosts, "beta", missing, remove, |text| {

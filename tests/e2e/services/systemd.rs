@@ -246,11 +246,6 @@ pub fn managed() -> Result<(), String> {
     }
     let log = host.run(&["journalctl", "--no-pager", "-u", "pacelined"])?;
     let risks = || host.run(&[&paceline, "status", "--json"]).unwrap_or_default();
-    let shown =
-        host.until("the risk that an enabled unit runs twice", || risks().contains("systemctl disable eager"))?;
-    host.run(&["systemctl", "disable", "eager"])?;
-    let ended = host.until("the end of this risk", || !risks().contains("systemctl disable eager"))?;
-    println!("an enabled unit is shown after {} ms, and no longer {} ms later", shown.as_millis(), ended.as_millis());
     let results = ["journalctl", "--no-pager", "-u", "pacelined", "PACELINE_EVENT=result", "PACELINE_SUBJECT=site"];
     let results = host.run(&results)?;
     if !results.contains("start site on") {

@@ -284,6 +284,8 @@ pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), 
         subject.confirm_by_text(&danger, "the name of the host", host, "this host stays in its cluster")?;
     }
     systemctl(&["disable", "--now"])?;
+    resource_agents_io::update_guards(&resource_agents::UnitGuards::default(), |_, _| Ok(()))
+        .map_err(|error| Failure::refused("cannot remove the guards of systemd units").because(error))?;
     // The state is deleted first: with its other files, an interrupted command can run again.
     let remove = |directory| durable::remove(directory).map_err(|error| Failure::cannot("remove", directory, error));
     remove(Path::new(STATE)).and(remove(&args.directory))?;

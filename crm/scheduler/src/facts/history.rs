@@ -35,6 +35,10 @@ pub(super) fn apply(facts: &mut Facts<'_>) {
             later.read_history(facts, &mut owners, (node, position), history);
         }
     }
+    // If all copies are foreign, none of them is preferred.
+    let (extra, only): (Vec<_>, Vec<_>) = later.foreign.into_iter().partition(|it| effect::runs_well(facts, it.0));
+    only.into_iter().for_each(|(resource, node, result)| effect::apply(facts, resource, node, result));
+    extra.into_iter().for_each(|(resource, node, result)| effect::apply_extra_copy(facts, resource, node, result));
     for (resource, node, guess) in later.guessed {
         effect::apply_guess(facts, resource, node, guess);
     }
@@ -57,6 +61,8 @@ struct DeferredResults {
     unanswered: Vec<(ResourceIx, NodeIx)>,
     /// Results that are based only on a failed probe or stop. They depend on whether the resource runs elsewhere.
     guessed: Vec<(ResourceIx, NodeIx, effect::ReplayResult)>,
+    /// Results for copies that the cluster has not started. They depend on the same.
+    foreign: Vec<(ResourceIx, NodeIx, effect::ReplayResult)>,
 }
 
 impl DeferredResults {
@@ -89,6 +95,8 @@ impl DeferredResults {
         // on each node.
         if guessed && owner::anonymous_clone(facts, resource).is_none() {
             self.guessed.push((resource, node, result));
+        } else if history.is_foreign && role.is_running() && effect::may_stop_alone(facts, resource, node) {
+            self.foreign.push((resource, node, result));
         } else {
             effect::apply(facts, resource, node, result);
         }

@@ -24,6 +24,8 @@ pub struct Meta {
     pub requires: Requires,
     /// Reaction if the resource is active on several nodes (`multiple-active`).
     pub multiple_active: MultipleActive,
+    /// `true` if `multiple-active` is not set, so that a foreign copy does not interrupt a healthy one.
+    pub keeps_own_copy: bool,
     /// `migration-threshold`; `None` if it is not set, 0 or INFINITY.
     pub migration_threshold: Option<i64>,
     /// `failure-timeout` in milliseconds; 0 if failures never expire.
@@ -95,6 +97,7 @@ pub(crate) fn read(attributes: &MetaAttributes, nature: MetaContext<'_>, options
         critical: attributes.critical.unwrap_or(true),
         requires: Requires::Nothing,
         multiple_active: attributes.multiple_active.unwrap_or_default(),
+        keeps_own_copy: attributes.multiple_active.is_none(),
         migration_threshold: attributes
             .migration_threshold
             .filter(|score| *score > Score::ZERO && !score.is_mandatory())

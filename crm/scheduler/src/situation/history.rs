@@ -22,6 +22,9 @@ pub struct ResourceHistory {
     /// `true` if the resource may run, and a probe must confirm its state, even on a node without resource discovery.
     #[serde(default)]
     pub unconfirmed: bool,
+    /// `true` if only a check has found the resource here: the cluster has neither started it nor taken it over.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_foreign: bool,
     /// Last call of each operation, from the oldest to the newest (see [`sort_operations`]).
     #[serde(deserialize_with = "read_operations")]
     pub operations: Vec<OperationHistory>,

@@ -17,6 +17,7 @@ use api::{Attribute, AttributeTarget, HostReport};
 use cib::{ChangeNews, Cib, CibChange, RemoteChange, RemoteSession};
 use config::{AgentRef, Config, Job, NodeId, ResourceId, SecretId, SecretValues, Service};
 use fencing::watchdog::{Watchdog, watchdog_of};
+use resource_agents::{GuardedUnit, UnitGuards};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -43,6 +44,8 @@ pub(crate) struct RemoteNodes {
     image_names: ImageNames,
     /// Services that may be unmanaged.
     unmanaged: BTreeSet<ResourceId>,
+    /// Units that the cluster manages.
+    guarded: BTreeMap<String, GuardedUnit>,
 }
 
 /// Connection to a remote node.
@@ -413,8 +416,9 @@ impl RemoteNodes {
             self.links.values_mut().filter(|_| before != self.image_names).for_each(|link| link.notice = None);
         }
         let unmanaged = crate::node::executor::unmanaged_services(cib);
-        if self.unmanaged != unmanaged {
-            self.unmanaged = unmanaged;
+        let guarded = crate::node::executor::guarded_units(cib);
+        if self.unmanaged != unmanaged || self.guarded != guarded {
+            (self.unmanaged, self.guarded) = (unmanaged, guarded);
             self.links.values_mut().for_each(|link| link.notice = None);
         }
         let access = (!cib.durable.secrets.is_empty()).then(|| secret_access(cib, now.wall_ms));
@@ -476,6 +480,7 @@ impl RemoteNodes {
             let mut notice =
                 ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
             notice.keeps_watchdog = keeps_watchdog;
+            notice.guards = Some(UnitGuards { units: BTreeMap::new(), is_lifted: cib.cluster().manages_nothing(node) });
             notice.watchdog_check = status.and_then(|status| status.watchdog.clone());
             notice.images = status.map(|status| status.images.clone()).unwrap_or_default();
             notice.needs_inventory =
@@ -493,6 +498,7 @@ impl RemoteNodes {
             } else if link.notice.as_ref() != Some(&notice) {
                 (link.notice, link.recorded) = (Some(notice.clone()), recorded);
                 (notice.unmanaged, notice.image_names) = (self.unmanaged.clone(), self.image_names.clone());
+                notice.guards.iter_mut().for_each(|it| it.units.clone_from(&self.guarded));
                 send(ToRemote::View(ViewNotice { pending: cib.status.nodes.pending_orders(node), recorded, ..notice }));
             } else if link.recorded != recorded {
                 link.recorded = recorded;

@@ -5,10 +5,10 @@
 //! action until the task times out.
 
 use super::container_scope::{find_containers, order_scopes, release_scopes, stop_containers};
-use super::{Verdict, lock, ok, package_manager, systemctl};
+use super::{Verdict, guard, lock, ok, package_manager, systemctl};
 use config::ResourceId;
 use futures_util::StreamExt;
-use resource_agents::{Outcome, ServiceAction, UnitState};
+use resource_agents::{Outcome, ServiceAction, UnitGuards, UnitState};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -33,7 +33,7 @@ const PROPERTIES: &str = "org.freedesktop.DBus.Properties";
 pub(super) const OWN_UNIT: &str = "pacelined.service";
 
 /// Directory for settings of units that last until the next boot.
-const RUNTIME_UNITS: &str = "/run/systemd/system";
+pub(super) const RUNTIME_UNITS: &str = "/run/systemd/system";
 
 /// Time after which an active unit counts as started. If its program is missing, the unit fails within milliseconds.
 const SETTLE_TIME: Duration = Duration::from_millis(50);
@@ -56,6 +56,9 @@ const KILL_WAIT: Duration = Duration::from_secs(3);
 /// Maximum time for which a unit may stay stopped while packages are updated. After it, the unit has failed.
 const MAX_UPDATE_TIME: Duration = Duration::from_secs(300);
 
+/// Time for which a start waits until the cluster starts a managed unit that it requires.
+const REQUIREMENT_WAIT: Duration = Duration::from_secs(10);
+
 /// Maximum number of unread signals from the bus.
 const SIGNAL_BACKLOG: usize = 4096;
 
@@ -66,6 +69,8 @@ pub(super) struct Units {
     changed: mpsc::UnboundedSender<ResourceId>,
     reloads: Reloads,
     leaving: AtomicBool,
+    /// Guards of this node, once they are known.
+    pub(super) guards: Mutex<Option<UnitGuards>>,
 }
 
 /// Watched units by object path, which is the same for all names of a unit.
@@ -113,6 +118,7 @@ impl Units {
             changed,
             reloads: Reloads::default(),
             leaving: AtomicBool::new(false),
+            guards: Mutex::default(),
         }
     }
 
@@ -127,8 +133,53 @@ impl Units {
         if self.leaving.load(Ordering::Relaxed) { "ignore-dependencies" } else { "replace" }
     }
 
-    /// Runs an action, and repeats it while systemd is temporarily unavailable.
+    /// Runs an action. A unit has a permit from its start, or since it was found running, until it stops.
     pub(super) async fn run_action(&self, action: ServiceAction, resource: &ResourceId, unit: &str) -> Verdict {
+        match action {
+            ServiceAction::Start => guard::permit(unit, unit),
+            ServiceAction::Stop => guard::revoke(unit),
+            ServiceAction::Check => {}
+        }
+        let verdict = self.repeat_action(action, resource, unit).await;
+        match (action, verdict.0) {
+            (ServiceAction::Check, Outcome::Ok) => guard::permit(unit, unit),
+            (_, Outcome::NotRunning | Outcome::NotInstalled) => guard::revoke(unit),
+            _ => {}
+        }
+        verdict
+    }
+
+    /// Permits the start of the managed units that `unit` requires, if they are in its group. The cluster may place
+    /// others on another node, so it must start them itself. Returns a verdict if it does not.
+    async fn permit_requirements(&self, link: &SystemdConnection, unit: &str) -> zbus::Result<Option<Verdict>> {
+        let guarded = |name: &str| lock(&self.guards).as_ref()?.units.get(name).cloned();
+        let (own, began) = (guarded(unit).map(|it| it.outermost), Instant::now());
+        let (mut open, mut seen) = (vec![unit.to_owned()], BTreeSet::new());
+        while let Some(next) = open.pop() {
+            let path: OwnedObjectPath = link.call_manager("LoadUnit", &next).await?;
+            for name in link.get_list(&path, "Names").await? {
+                let Some(other) = guarded(&name) else { continue };
+                if next == unit || own.as_ref() == Some(&other.outermost) {
+                    guard::permit(&name, unit);
+                    continue;
+                }
+                while !guard::is_permitted(&name) {
+                    if began.elapsed() > REQUIREMENT_WAIT {
+                        let why = format!("{unit} requires {name}, which does not run here; put both in one group");
+                        return Ok(Some((Outcome::Error, why)));
+                    }
+                    sleep(RETRY_PAUSE).await;
+                }
+            }
+            for kind in ["Requires", "BindsTo"] {
+                open.extend(link.get_list(&path, kind).await?.into_iter().filter(|it| seen.insert(it.clone())));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Runs an action, and repeats it while systemd is temporarily unavailable.
+    async fn repeat_action(&self, action: ServiceAction, resource: &ResourceId, unit: &str) -> Verdict {
         let began = Instant::now();
         loop {
             let link = match self.connection().await {
@@ -251,6 +302,9 @@ impl Units {
         }
         if let Some(verdict) = state.load_error() {
             self.unwatch_unit(&path);
+            return Ok(verdict);
+        }
+        if let Some(verdict) = self.permit_requirements(link, unit).await? {
             return Ok(verdict);
         }
         self.take_control(link, &path, &state.id).await?;
@@ -500,9 +554,12 @@ impl SystemdConnection {
 
     /// Returns `true` if systemd has read the settings that this daemon wrote for a unit.
     async fn has_settings(&self, path: &OwnedObjectPath, id: &str) -> zbus::Result<bool> {
-        let value: OwnedValue = self.call(path.as_str(), PROPERTIES, "Get", &(UNIT_INTERFACE, "DropInPaths")).await?;
-        let read = Vec::<String>::try_from(value)?;
-        Ok(read.iter().any(|file| Path::new(file) == settings_path(id)))
+        Ok(self.get_list(path, "DropInPaths").await?.iter().any(|file| Path::new(file) == settings_path(id)))
+    }
+
+    async fn get_list(&self, path: &OwnedObjectPath, name: &str) -> zbus::Result<Vec<String>> {
+        let value: OwnedValue = self.call(path.as_str(), PROPERTIES, "Get", &(UNIT_INTERFACE, name)).await?;
+        Ok(value.try_into()?)
     }
 
     /// Returns the processes of a unit. A unit that systemd has not loaded has none.

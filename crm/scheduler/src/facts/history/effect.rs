@@ -54,13 +54,32 @@ pub(super) fn apply(facts: &mut Facts<'_>, resource: ResourceIx, node: NodeIx, r
     }
 }
 
+/// Returns `true` if `resource` runs on one usable node, and has not failed.
+pub(super) fn runs_well(facts: &Facts<'_>, resource: ResourceIx) -> bool {
+    let here = &facts[resource];
+    matches!(here.on[..], [on] if facts[on].online && !facts[on].unclean) && !here.failed
+}
+
+/// Returns `true` if a foreign copy on `node` may be stopped while another copy continues.
+pub(super) fn may_stop_alone(facts: &Facts<'_>, resource: ResourceIx, node: NodeIx) -> bool {
+    let is_usable = facts[node].online && !facts[node].maintenance;
+    is_usable && facts[resource].meta.keeps_own_copy && facts.clone_of(resource).is_none()
+}
+
+/// Applies the result for a foreign copy of a resource that runs well elsewhere. Only this copy is stopped.
+pub(super) fn apply_extra_copy(facts: &mut Facts<'_>, resource: ResourceIx, node: NodeIx, mut result: ReplayResult) {
+    if result.on_fail == OnFail::Ignore && facts[resource].managed && facts[resource].must_stop_on.is_empty() {
+        (result.on_fail, result.because) = (OnFail::Restart, Some(Reason::SeveralActive));
+    }
+    apply_guess(facts, resource, node, result);
+}
+
 /// Applies a result that is based only on a failed probe or stop. If the resource runs well elsewhere, it may continue:
 /// it is stopped on `node` as a precaution, or the node is fenced. Otherwise the result is applied as usual.
 pub(super) fn apply_guess(facts: &mut Facts<'_>, resource: ResourceIx, node: NodeIx, guess: ReplayResult) {
     let here = &facts[resource];
-    let well = matches!(here.on[..], [on] if facts[on].online && !facts[on].unclean) && !here.failed;
     let may_go_on = matches!(here.meta.multiple_active, MultipleActive::StopStart | MultipleActive::StopUnexpected);
-    let goes_on = well && may_go_on && here.managed && here.must_stop_on.is_empty();
+    let goes_on = runs_well(facts, resource) && may_go_on && here.managed && here.must_stop_on.is_empty();
     let because = guess.because.clone().unwrap_or(Reason::Failed);
     match guess.on_fail {
         // The pending fencing of this node also stops the resource there.

@@ -1,0 +1,36 @@
+//! Thread that writes the guards of managed units. A disk or systemd may delay it.
+
+use anyhow::{Context, Result};
+use membership_io::durable;
+use resource_agents::UnitGuards;
+use std::path::Path;
+use std::sync::mpsc::{Sender, channel};
+use std::time::Duration;
+
+/// Pause after a failed update.
+const RETRY_PAUSE: Duration = Duration::from_secs(60);
+
+/// Starts the thread, and returns its queue.
+pub(crate) fn start_writer() -> Result<Sender<UnitGuards>> {
+    let (sender, queue) = channel();
+    let write = |path: &Path, text: &str| {
+        durable::create_directory(path.parent().unwrap_or(path), 0o755).and_then(|()| durable::write(path, 0o644, text))
+    };
+    let run = move || {
+        let mut next = queue.recv().ok();
+        while let Some(guards) = queue.try_iter().last().or(next) {
+            next = match resource_agents_io::update_guards(&guards, write) {
+                Ok(()) => queue.recv().ok(),
+                Err(error) => {
+                    tracing::warn!("cannot update the guards in /etc/systemd/system, which apply at boot: {error}");
+                    match queue.recv_timeout(RETRY_PAUSE) {
+                        Err(std::sync::mpsc::RecvTimeoutError::Timeout) => Some(guards),
+                        received => received.ok(),
+                    }
+                }
+            };
+        }
+    };
+    std::thread::Builder::new().name("unit-guards".into()).spawn(run).context("cannot start a thread")?;
+    Ok(sender)
+}

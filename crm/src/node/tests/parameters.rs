@@ -193,7 +193,7 @@ fn a_failed_stop_delays_only_new_resources_and_names_the_remedy() {
 
 #[test]
 fn a_resource_with_a_former_value_of_a_clone_does_not_wait_for_its_roll_out() {
-    let slow = |ip| clone(ip, "").replace("\"1s\"", "\"20s\"");
+    let slow = |ip| clone(ip, "").replace("\"100ms\"", "\"20s\"");
     let mut cluster = started(&slow(2));
     apply(&mut cluster, &(service("one", 2) + "params.mask = 8\n" + &slow(3)));
     let starts = ["start one", "start many"].map(|call| cluster.ordered("beta", call));

@@ -72,6 +72,7 @@ impl EdgeBuilder<'_, '_> {
     fn add_order(&mut self, order: &Order) {
         let terms = order_terms(self.facts, order);
         let (first, then) = ((order.first, order.first_task), (order.then, order.then_task));
+        self.precede_stops_without_demotion(first, then, terms);
         if let Some(enough) = order.enough {
             if order.symmetry == OrderSymmetry::Inverse {
                 self.connect(first, then, Terms::ORDERED);
@@ -87,6 +88,26 @@ impl EdgeBuilder<'_, '_> {
             free.into_iter().for_each(|member| self.relate_resources(first, (member, then.1), Terms::FIRST_NEEDS_THEN));
         } else {
             self.relate_resources(first, then, terms);
+        }
+    }
+
+    /// Orders an action that precedes a demotion before the stops of instances too, while the clone lacks a promoted
+    /// one. An instance that has lost its role, as by a failed probe, stops without a demotion.
+    fn precede_stops_without_demotion(&mut self, first: (ResourceIx, Task), then: (ResourceIx, Task), terms: Terms) {
+        let (facts, clone) = (self.facts, &self.facts[self.facts.top_level(then.0)]);
+        let is_promoted = |it: &&ResourceIx| facts.primitives(**it).iter().any(|it| facts[*it].role == Role::Promoted);
+        let lacks_one = || {
+            clone.children.iter().filter(is_promoted).count() < usize::try_from(clone.meta.promoted_max).unwrap_or(0)
+        };
+        if matches!((first.1, then.1), (Task::Stop | Task::Demote, Task::Demote))
+            && clone.is_promotable()
+            && lacks_one()
+        {
+            for part in facts.primitives(then.0) {
+                let blocks = if facts[part].failed { Terms::THEN_WANTS_DONE } else { Terms::NONE };
+                let terms = self.ignore_unmanaged(first.0, common_terms(terms, Terms::ORDERED | blocks));
+                self.connect(first, (part, Task::Stop), terms);
+            }
         }
     }
 
@@ -406,6 +427,7 @@ impl EdgeBuilder<'_, '_> {
             for &first in &gathering.firsts {
                 let first = (first, reverse_task(gathering.first_task));
                 self.connect((then, reverse_task(gathering.then_task)), first, Terms::ORDERED);
+                self.precede_stops_without_demotion((then, reverse_task(gathering.then_task)), first, Terms::ORDERED);
             }
         }
     }

@@ -222,6 +222,14 @@ impl AgentRef {
         }
     }
 
+    /// Returns `true` if this kind of agent can have an action. Only the metadata shows whether an OCF agent has it.
+    pub(crate) fn may_support(&self, action: &str) -> bool {
+        let has_inner_agent = matches!(self, AgentRef::Service(Service::Container(it)) if it.agent.is_some());
+        !matches!(self, AgentRef::Command(_) | AgentRef::Service(_))
+            || matches!(action, "start" | "stop" | "monitor")
+            || has_inner_agent && matches!(action, "promote" | "demote" | "notify")
+    }
+
     /// Returns `true` for a fence agent.
     #[must_use]
     pub fn is_fencing(&self) -> bool {

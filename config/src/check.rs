@@ -2,6 +2,7 @@
 //!
 //! The checks read a parsed [`Config`] and the positions of its parts. They do not change the configuration.
 
+mod action;
 mod address;
 mod colocation;
 mod duplicate;
@@ -56,6 +57,7 @@ pub(crate) fn check(config: &Config, spots: &Positions, report: &mut Report<'_>)
     check.check_addresses();
     check.check_reserved_addresses();
     check.check_operations();
+    check.check_actions();
     check.check_quorum();
     check.check_fencing();
     check.check_wiring();

@@ -22,6 +22,8 @@ pub(crate) enum ConfigPart {
     Member(ResourceId, usize),
     /// The operation with this identifier.
     Operation(String),
+    /// An option in the set of meta attributes with this identifier.
+    Meta(String, &'static str),
     /// The name in `[fencing.NAME]`.
     Device(DeviceId),
     /// A node in a device's `nodes`.

@@ -50,10 +50,6 @@ pub(super) fn read(fields: &Fields<'_>, report: &mut Report<'_>) -> MetaAttribut
             format!("the network of {} has too few addresses after it for {replicas} replicas", address.value);
         report.error(address.span, message, Some("begin with a lower address".to_owned()));
     }
-    if promoted > 0 && !fields.has("agent") {
-        let hint = "name an OCF agent in the image: agent = \"ocf:PROVIDER:TYPE\"".to_owned();
-        report.error(fields.span_of("promoted-max"), format!("nothing can promote {}", fields.subject), Some(hint));
-    }
     MetaAttributes {
         clone_max: Some(replicas.into()),
         clone_node_max: Some(per_node.into()),

@@ -2,7 +2,7 @@
 
 use super::super::agent;
 use super::super::fields::Fields;
-use super::super::value::Located;
+use super::super::value::{Located, ParsedValue};
 use super::{replicas, values};
 use crate::agent::AgentRef;
 use crate::meta::MetaAttributes;
@@ -13,6 +13,8 @@ use crate::report::Report;
 use crate::role::Role;
 use crate::written::{AttributeSet, Resource, ResourceKind, Value};
 use std::collections::BTreeMap;
+
+type MetaSets = Vec<AttributeSet<MetaAttributes>>;
 
 /// A resource and the names of its parts.
 struct ResourceDraft {
@@ -44,6 +46,7 @@ pub(super) fn read(
         if fields.has("replicas") && fields.has("image") {
             let clone = replicas::replicated(resource, replicas::read(&fields, report));
             let id = clone.id.clone();
+            spots.set(ConfigPart::Meta(format!("{id}.meta"), "promotable"), fields.span_of("promoted-max"));
             add_draft(
                 &mut drafts,
                 &Located::new(&id, name.span.clone()),
@@ -59,11 +62,12 @@ pub(super) fn read(
     for (name, table) in file.named_tables("groups") {
         let fields = Fields::read(&GROUP, name.value, name.span.clone(), table, report);
         let parts = fields.texts("members").iter().map(|member| member.value.to_owned()).collect();
-        add_draft(&mut drafts, name, read_collective(name.value, &fields, report), parts, DraftKind::Group, report);
+        let group = read_collective(name.value, &fields, spots, report);
+        add_draft(&mut drafts, name, group, parts, DraftKind::Group, report);
     }
     for (name, table) in file.named_tables("clones") {
         let fields = Fields::read(&CLONE, name.value, name.span.clone(), table, report);
-        let mut resource = read_collective(name.value, &fields, report);
+        let mut resource = read_collective(name.value, &fields, spots, report);
         if let Some(meta) = resource.meta.first_mut() {
             let of_instances = |option: &Opt| option.name != "resource" && !fields.is_meta(option);
             values::read_given(&fields, of_instances, &mut meta.values);
@@ -191,16 +195,19 @@ fn read_sets(id: &str, of: &str, fields: &Fields<'_>, report: &mut Report<'_>) -
     std::iter::once(own).chain(values::read_sets(fields, of, report)).filter(|set| !set.values.is_empty()).collect()
 }
 
-fn read_meta(id: &str, fields: &Fields<'_>, report: &mut Report<'_>) -> Vec<AttributeSet<MetaAttributes>> {
+fn read_meta(id: &str, fields: &Fields<'_>, spots: &mut Positions, report: &mut Report<'_>) -> MetaSets {
     let own = values::read_meta(fields, &format!("{id}.meta"), report);
+    for option in fields.given_options().filter(|(_, it)| matches!(it, ParsedValue::Bool(true))).map(|it| it.0.name) {
+        spots.set(ConfigPart::Meta(own.id.clone(), option), fields.span_of(option));
+    }
     std::iter::once(own).chain(values::read_sets(fields, "meta", report)).collect()
 }
 
-fn read_collective(id: &str, fields: &Fields<'_>, report: &mut Report<'_>) -> Resource {
+fn read_collective(id: &str, fields: &Fields<'_>, spots: &mut Positions, report: &mut Report<'_>) -> Resource {
     report_unsupported_meta(fields, "meta", report);
     values::check_set_kinds(fields, if fields.supports("params") { &["params", "meta"] } else { &["meta"] }, report);
     let params = if fields.supports("params") { read_sets(id, "params", fields, report) } else { Vec::new() };
-    Resource { id: id.to_owned(), meta: read_meta(id, fields, report), params, ..Resource::default() }
+    Resource { id: id.to_owned(), meta: read_meta(id, fields, spots, report), params, ..Resource::default() }
 }
 
 /// Refuses the meta attributes of Pacemaker that have another form here.
@@ -235,7 +242,7 @@ fn read_primitive(
         id: id.to_owned(),
         kind: ResourceKind::Primitive(agent),
         template: template.map(|text| text.value.to_owned()),
-        meta: read_meta(id, fields, report),
+        meta: read_meta(id, fields, spots, report),
         params: read_sets(id, "params", fields, report),
         inherits_no_params: false,
         utilization: read_sets(id, "utilization", fields, report),

@@ -114,7 +114,7 @@ fn a_resource_that_needs_some_instances_does_not_wait_for_the_others() {
     for (rest, slow, starts) in [
         (format!("{CLONE}clone-min = 1\n{database}after = \"all\"\n"), &["beta", "gamma"][..], true),
         (format!("{CLONE}clone-min = 1\n{database}after = \"all\"\n"), THREE, false),
-        (format!("{CLONE}clone-min = 1\npromotable = true\n{database}after = \"all\"\n"), THREE, false),
+        (PROMOTABLE.replace("notify = true", "clone-min = 1") + &database + "after = \"all\"\n", THREE, false),
         (format!("{CLONE}clone-min = 2\n{database}after = \"all\"\n"), &["gamma"], true),
         (format!("{CLONE}clone-min = 2\n{database}after = \"all\"\n"), &["beta", "gamma"], false),
         (format!("{CLONE}{database}after = \"all\"\n"), &["gamma"], false),

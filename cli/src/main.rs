@@ -1,6 +1,7 @@
 //! `paceline`: commands for operators. Under the name `fence_sandbox` it is the fence agent of a sandbox, and under the
 //! names of Pacemaker's commands it is called by OCF agents.
 
+mod check_url;
 mod cluster_file;
 mod commands;
 mod draft;
@@ -46,6 +47,15 @@ fn main() -> ExitCode {
     }
     if words.len() == 1 && words[0] == config::WEBHOOK_COMMAND {
         return ExitCode::from(webhook::run());
+    }
+    if words == [resource_agents::CHECK_URL_COMMAND] {
+        std::process::exit(check_url::run());
+    }
+    if let [command, path] = &words[..]
+        && command == resource_agents_io::output_file::COMMAND
+    {
+        resource_agents_io::output_file::store_input(path.as_ref());
+        return ExitCode::SUCCESS;
     }
     client::declare_operator();
     let line = commands::CommandLine::read();

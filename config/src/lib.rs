@@ -10,6 +10,7 @@ mod alert;
 mod arbiter;
 mod change;
 mod check;
+mod check_url;
 mod choice;
 mod cluster;
 mod constraint;
@@ -58,6 +59,7 @@ pub use alert::{Alert, AlertKind, AlertProgram, WEBHOOK_COMMAND};
 pub use arbiter::{Algorithm, Arbiter, format_fingerprint, parse_fingerprint};
 pub use change::{describe_rename, diff};
 pub use check::moved_address;
+pub use check_url::CheckUrl;
 pub use cluster::{ACCELERATED_WINDOW, CERTIFICATE_VALIDITY, Cluster, Config, FAST_TOKEN};
 pub use constraint::{
     Colocation, Constraints, Discovery, Location, LocationPreference, LocationRule, LocationScore, LocationSubject,

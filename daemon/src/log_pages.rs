@@ -1,15 +1,16 @@
-//! Reads a page of a log, and masks its secrets. Logs are in the journal, unless the daemon writes its own to a file,
-//! as in a sandbox. That file then also gets the output of agents and jobs.
+//! Reads a page of a log, and masks its secrets. Logs are in the journal, or on a host without one in
+//! [`output_file`]. The daemons of a sandbox share the journal, so each writes its log and its calls to files.
 
 use anyhow::{Context, Result};
 use api::query::{FOLLOW_TIME, LogEntry, LogPage, LogQuery, PAGE_BYTES, encoded_size};
 use nix::sys::stat::{SFlag, fstat};
 use resource_agents::{CallOutput, LogSource, LogWriter, single_line};
-use resource_agents_io::ServiceOptions;
 use resource_agents_io::journal::{self, JournalReader, LogMask, MAX_LINE, RawEntry, TOO_LONG};
+use resource_agents_io::{ServiceOptions, output_file};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
 use std::mem::take;
+use std::ops::Range;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout_at};
 
@@ -22,17 +23,16 @@ const SECRET_TIMEOUT: Duration = Duration::from_secs(5);
 /// Number of bytes that are read from the end of a file.
 const FILE_BYTES: u64 = 4 * 1024 * 1024;
 
-/// Start of the lines with the output of a call in a file. The name follows.
-const OUTPUT_PREFIX: &str = "output of ";
-
 fn logs_to_file() -> bool {
     fstat(io::stderr()).is_ok_and(|it| it.st_mode & SFlag::S_IFMT.bits() == SFlag::S_IFREG.bits())
 }
 
 /// Writes the output of an agent or job where [`read_page`] finds it.
-pub(crate) async fn write_output(output: &CallOutput) {
+pub(crate) async fn write_output(output: &CallOutput, services: &ServiceOptions) {
     if journal::write(output).await.is_err() || logs_to_file() {
-        output.lines.iter().for_each(|line| tracing::info!("{OUTPUT_PREFIX}{}: {}", output.name, line.text));
+        let file = output_file::path(services, &output.name);
+        // On a full disk, the lines are lost.
+        let _ = output.lines.iter().try_for_each(|line| output_file::append(&file, line.priority, &line.text));
     }
 }
 
@@ -44,7 +44,7 @@ pub(crate) async fn read_page(source: &LogSource, query: &LogQuery, services: &S
     let (mut page, mut size, mut known_mask) = (LogPage::default(), 0, None);
     let mut end = Instant::now() + FOLLOW_TIME;
     while !page.is_full {
-        let entry = match timeout_at(end, reader.next_entry(source, query)).await {
+        let entry = match timeout_at(end, reader.next_entry(source, query, services)).await {
             Err(_) if query.follow => None,
             read => read.ok().context("the journal is too slow")?.context("cannot read the log")?,
         };
@@ -71,8 +71,8 @@ pub(crate) async fn read_page(source: &LogSource, query: &LogQuery, services: &S
 
 enum Reader {
     Journal(JournalReader),
-    /// Entries of the file that were read, the next one last, and the offset after them.
-    File(Vec<RawEntry>, u64),
+    /// Entries of the file that were read, the next one last, and the positions that are left to read.
+    File(Vec<RawEntry>, Range<u64>),
     Empty,
 }
 
@@ -82,16 +82,14 @@ impl Reader {
         if source.writers.is_empty() {
             return Ok(Reader::Empty);
         }
-        if logs_to_file()
-            && source.writers.iter().any(is_in_file)
-            && (source.writers.iter().all(is_in_file) || !journal::exists())
-        {
+        let has_daemon = source.writers.contains(&LogWriter::Daemon);
+        if logs_to_file() && source.writers.iter().all(is_in_file) || !journal::exists() && !has_daemon {
             let cursor = query.cursor.as_deref().map(str::parse).transpose().context("invalid cursor")?;
-            let mut offset = cursor.filter(|_| query.follow).unwrap_or(0);
-            let entries = if query.follow { Vec::new() } else { read_file(source, &mut offset, cursor)? };
-            return Ok(Reader::File(entries, offset));
+            let mut left = if query.follow { cursor.unwrap_or(0)..u64::MAX } else { 0..cursor.unwrap_or(u64::MAX) };
+            let entries = if query.follow { Vec::new() } else { read_file(source, services, &mut left)? };
+            return Ok(Reader::File(entries, left));
         }
-        anyhow::ensure!(journal::exists(), "the output is not kept, because the host has no systemd journal");
+        anyhow::ensure!(journal::exists(), "the log is not kept, because the host has no systemd journal");
         // With a filter, `--after-cursor` of some releases skips an entry.
         let position = match (&query.cursor, query.follow) {
             (Some(cursor), _) => Some(format!("--cursor={cursor}")),
@@ -104,13 +102,18 @@ impl Reader {
         Ok(Reader::Journal(JournalReader::start(source, services, &options).context("cannot run journalctl")?))
     }
 
-    async fn next_entry(&mut self, source: &LogSource, query: &LogQuery) -> io::Result<Option<RawEntry>> {
+    async fn next_entry(
+        &mut self,
+        source: &LogSource,
+        query: &LogQuery,
+        services: &ServiceOptions,
+    ) -> io::Result<Option<RawEntry>> {
         match self {
             Reader::Journal(journal) => journal.next_entry().await,
-            Reader::File(entries, offset) => {
+            Reader::File(entries, left) => {
                 while entries.is_empty() && query.follow {
                     sleep(GATHER_TIME).await;
-                    entries.extend(read_file(source, offset, None)?.into_iter().rev());
+                    entries.extend(read_file(source, services, left)?.into_iter().rev());
                 }
                 Ok(entries.pop())
             }
@@ -120,35 +123,32 @@ impl Reader {
     }
 }
 
-/// Returns the last entries of the daemon's file between `offset` and `end`, and advances `offset`.
-fn read_file(source: &LogSource, offset: &mut u64, end: Option<u64>) -> io::Result<Vec<RawEntry>> {
+/// Returns the last entries at the positions that are `left`, and advances them. The daemon's file has byte offsets.
+fn read_file(source: &LogSource, services: &ServiceOptions, left: &mut Range<u64>) -> io::Result<Vec<RawEntry>> {
+    if !source.writers.contains(&LogWriter::Daemon) {
+        return Ok(output_file::read(source, services, left));
+    }
     let mut file = File::open("/proc/self/fd/2")?;
     let size = file.metadata()?.len();
-    *offset = file.seek(SeekFrom::Start(size.saturating_sub(FILE_BYTES).max(*offset)))?;
-    let mut reader = BufReader::new(file.take(end.unwrap_or(size).saturating_sub(*offset)));
+    left.start = file.seek(SeekFrom::Start(size.saturating_sub(FILE_BYTES).max(left.start)))?;
+    let mut reader = BufReader::new(file.take(left.end.min(size).saturating_sub(left.start)));
     let (mut entries, mut line) = (Vec::new(), Vec::new());
     while reader.read_until(b'\n', &mut line)? > 0 && line.ends_with(b"\n") {
-        entries.extend(parse_line(source, *offset, &String::from_utf8_lossy(&line)));
-        *offset += line.len() as u64;
+        entries.extend(parse_line(left.start, &String::from_utf8_lossy(&line)));
+        left.start += line.len() as u64;
         line.clear();
     }
     Ok(entries)
 }
 
-/// Parses a line with time, level and text, if it belongs to the source.
-fn parse_line(source: &LogSource, offset: u64, line: &str) -> Option<RawEntry> {
+/// Parses a line of the daemon with time, level and text.
+fn parse_line(offset: u64, line: &str) -> Option<RawEntry> {
     let (time, rest) = line.split_once(' ')?;
     let (level, text) = rest.trim_start().split_once(' ')?;
-    let (tag, text) = if source.writers.contains(&LogWriter::Daemon) {
-        ("pacelined", text)
-    } else {
-        let call = text.strip_prefix(OUTPUT_PREFIX)?.split_once(": ");
-        call.filter(|(name, _)| source.writers.contains(&LogWriter::Calls((*name).to_owned())))?
-    };
     Some(RawEntry {
         cursor: offset.to_string(),
         wall_ms: time.parse::<jiff::Timestamp>().ok()?.as_millisecond().try_into().ok()?,
-        tag: tag.to_owned(),
+        tag: "pacelined".to_owned(),
         priority: match level {
             "ERROR" => 3,
             "WARN" => 4,

@@ -50,9 +50,10 @@ impl Queries {
     ) -> Result<Queries> {
         let thread = TaskThread::start("queries", 0).context("cannot start the thread that reads logs")?;
         let (outputs, mut queue) = mpsc::channel(OUTPUT_QUEUE);
+        let options = services.clone();
         thread.spawn(async move {
             while let Some(output) = queue.recv().await {
-                write_output(&output).await;
+                write_output(&output, &options).await;
             }
         });
         let stores = Stores {

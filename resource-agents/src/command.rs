@@ -52,5 +52,6 @@ pub fn invocation(commands: &CommandLines, operation: &Operation) -> Result<Invo
         _ if operation.interval.is_none() => LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING),
         _ => LeftoverPolicy::Followed(operation.resource.clone(), operation.pid_file()),
     };
-    Ok(Invocation { env, lasting, ..Invocation::shell(&line, operation.timeout) })
+    let url = Invocation::check_url(&commands.check, operation.timeout).filter(|_| action == "check");
+    Ok(Invocation { env, lasting, ..url.unwrap_or_else(|| Invocation::shell(&line, operation.timeout)) })
 }

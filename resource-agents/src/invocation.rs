@@ -13,6 +13,9 @@ use std::time::Duration;
 /// Maximum number of bytes kept of an invocation's standard output, and of its standard error. Only the end is kept.
 pub const OUTPUT_LIMIT: usize = 64 * 1024;
 
+/// Internal command of `paceline` that runs a `check` with a URL.
+pub const CHECK_URL_COMMAND: &str = "check-url";
+
 /// Identifies an invocation of the executor or the fencer. IDs are never reused during an incarnation of the daemon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct InvocationId(pub u64);
@@ -58,6 +61,13 @@ impl Invocation {
     #[must_use]
     pub fn shell(line: &str, timeout: Duration) -> Invocation {
         Invocation::new("/bin/sh", vec!["-c".to_owned(), line.to_owned()], timeout)
+    }
+
+    /// Returns the invocation for a `check` that is a URL. The URL is its input, which other users cannot read.
+    #[must_use]
+    pub fn check_url(check: &str, timeout: Duration) -> Option<Invocation> {
+        let invocation = Invocation::new(crate::ocf::OWN_PROGRAM, vec![CHECK_URL_COMMAND.to_owned()], timeout);
+        config::CheckUrl::parse(check).map(|_| Invocation { stdin: Some(check.to_owned()), ..invocation })
     }
 }
 

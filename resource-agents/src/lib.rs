@@ -25,8 +25,8 @@ pub use advice::{Advice, AdvisedMonitor, find_pid_file};
 pub use executor::{Executor, ExecutorOptions, Input, MAX_ORDER_GAP, Output, STOP_CHECK_TIME};
 pub use guard::{GuardedUnit, UnitGuards};
 pub use invocation::{
-    Exit, ExitCodes, Invocation, InvocationId, InvocationResult, LeftoverPolicy, OUTPUT_LIMIT, StartError,
-    quote_stdin_value,
+    CHECK_URL_COMMAND, Exit, ExitCodes, Invocation, InvocationId, InvocationResult, LeftoverPolicy, OUTPUT_LIMIT,
+    StartError, quote_stdin_value,
 };
 pub use last_seen::LastSeen;
 pub use log::{CallOutput, LOG_LINES, LogLine, LogSource, LogWriter, first_error, has_own_log_driver, limit_log};

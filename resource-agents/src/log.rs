@@ -47,12 +47,17 @@ pub struct LogLine {
 }
 
 impl LogLine {
-    /// Parses a line. A prefix such as `<4>` sets its priority, as in `sd-daemon(3)`.
-    fn parse(line: &str, priority: u8) -> LogLine {
-        let (priority, text) = match line.as_bytes() {
+    /// Returns the priority and the text of a line. A prefix such as `<4>` sets the priority, as in `sd-daemon(3)`.
+    #[must_use]
+    pub fn split_priority(line: &str, default: u8) -> (u8, &str) {
+        match line.as_bytes() {
             [b'<', digit @ b'0'..=b'7', b'>', ..] => (digit - b'0', &line[3..]),
-            _ => (priority, line),
-        };
+            _ => (default, line),
+        }
+    }
+
+    fn parse(line: &str, priority: u8) -> LogLine {
+        let (priority, text) = LogLine::split_priority(line, priority);
         LogLine { priority, text: mask_line(text) }
     }
 
@@ -171,12 +176,12 @@ impl LogSource {
             AgentRef::Service(Service::Program(it)) => {
                 self.writers.insert(LogWriter::Program(name.clone()));
                 self.secrets.extend(it.env.values().cloned());
-                self.add_lines([&it.run]);
+                self.add_lines(it.check.iter().chain([&it.run]));
             }
             AgentRef::Service(Service::Container(it)) => {
                 self.writers.extend([calls, LogWriter::Container(name.clone())]);
                 self.secrets.extend(it.env.values().cloned());
-                self.add_lines(it.run.iter().chain(&it.options));
+                self.add_lines(it.run.iter().chain(&it.check).chain(&it.options));
             }
             AgentRef::Service(Service::Address(_)) | AgentRef::Fencing(_) | AgentRef::Other { .. } => {}
         }

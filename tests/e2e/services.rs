@@ -4,6 +4,7 @@ pub mod agent_calls;
 pub mod agents;
 pub mod broker;
 pub mod calls;
+pub mod checks;
 pub mod crash_loop;
 pub mod database;
 pub mod drbd;

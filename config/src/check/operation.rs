@@ -5,7 +5,7 @@ use crate::duration::format_duration;
 use crate::operation::{OnFail, Operation};
 use crate::position::ConfigPart;
 use crate::written::Resource;
-use crate::{AgentRef, UNHEALTHY_EXIT_CODE};
+use crate::{AgentRef, CheckUrl, UNHEALTHY_EXIT_CODE};
 use std::collections::BTreeSet;
 
 impl Check<'_, '_, '_> {
@@ -56,7 +56,8 @@ impl Check<'_, '_, '_> {
         let Some((id, AgentRef::Command(lines))) = self.config.resources.get_key_value(resource.id.as_str()) else {
             return;
         };
-        if lines.check.split(|it: char| !it.is_ascii_digit()).any(|it| it == code) {
+        let has_code = lines.check.split(|it: char| !it.is_ascii_digit()).any(|it| it == code);
+        if has_code || CheckUrl::parse(&lines.check).is_some() {
             return;
         }
         let around = written.chain(&resource.id).unwrap_or_default();

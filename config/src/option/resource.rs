@@ -365,8 +365,8 @@ const PROGRAM: [Opt; 3] = [
         ValueKind::Text,
         OptionDefault::Unset("none; with `image`, the command of the image"),
         "Command line, run by `/bin/sh -c`, of a program that stays in the foreground while the service is up. All \
-         processes that it starts end with it. Its output goes to the journal under the name of the resource. With \
-         `image`, it runs inside the container.",
+         processes that it starts end with it. `paceline logs` shows its output. With `image`, it runs inside the \
+         container.",
     )
     .also_tried(&["command", "exec", "program"]),
     Opt::new(
@@ -450,7 +450,8 @@ pub(crate) static RESOURCE: Section = Section {
             "Command line that checks the service. Exit code 0 means running, 75 running but not healthy, 126 and 127 \
              an error, any other code not running. Optional with `run` and `image`: the service has started when this command succeeds, within the \
              start timeout. Without it, the service is healthy while its process runs. With `image`, the command runs \
-             inside the container.",
+             inside the container. Instead of a command line, it can be a URL: `http://localhost:8080/health`, \
+             `https://...` or `tcp://localhost:5432`.",
         )
         .also_tried(&["status"]),
         PROGRAM[0],

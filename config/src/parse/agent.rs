@@ -9,6 +9,7 @@ use crate::nearest::nearest_name;
 use crate::option::{GROUP, SET, TEMPLATE};
 use crate::report::Report;
 use crate::score::Score;
+use crate::{CheckUrl, REPLICA};
 use std::cmp::Reverse;
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -46,6 +47,7 @@ const ENGINE_OPTIONS: [(&str, &str); 5] = [
 pub(super) fn read(id: &str, fields: &Fields<'_>, file: &Fields<'_>, report: &mut Report<'_>) -> AgentRef {
     check_exclusive(fields, report);
     check_dependent(fields, report);
+    check_url(fields, report);
     if fields.has("image") {
         return AgentRef::Service(Service::Container(Box::new(read_container(fields, report))));
     }
@@ -162,6 +164,17 @@ fn check_dependent(fields: &Fields<'_>, report: &mut Report<'_>) {
             report.error(fields.span_of(option), message, is_about_instances.then(|| hint.to_owned()));
         }
     }
+}
+
+/// Reports a URL in `check` that cannot work. With commands, only the check shows on which node the service runs.
+fn check_url(fields: &Fields<'_>, report: &mut Report<'_>) {
+    let why = match fields.text("check").and_then(|it| CheckUrl::parse(&it.value.replace(REPLICA, "1"))) {
+        Some(Err(why)) => why,
+        Some(Ok(url)) if fields.has("start") && !url.is_local() => "every node would find the service at this host",
+        _ => return,
+    };
+    let hint = "write for example \"http://localhost:8080/health\" or \"tcp://localhost:5432\", or a command line";
+    report.error(fields.span_of("check"), format!("cannot use the URL in `check`: {why}"), Some(hint.to_owned()));
 }
 
 fn read_program(fields: &Fields<'_>) -> Program {

@@ -3,14 +3,12 @@
 //! `text` is a sentence, which chats such as Slack, Mattermost and Rocket.Chat display. `alert` contains all fields
 //! except the recipient, with the names that alert agents find in their environment, but without the prefix.
 
-use fencing_agents::tls::{Tls, Trust};
+use fencing_agents::tls::system_agent;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::time::{Duration, Instant};
 use ureq::Agent;
-use ureq::unversioned::resolver::DefaultResolver;
-use ureq::unversioned::transport::{Connector, TcpConnector};
 
 /// Prefix of the environment variables of an alert.
 const PREFIX: &str = "CRM_alert_";
@@ -85,16 +83,7 @@ fn send(url: &str, authorization: Option<&str>, message: &Value, timeout: Option
         .timeout_resolve(Some(CONNECT_TIMEOUT))
         .timeout_connect(Some(CONNECT_TIMEOUT))
         .build();
-    let connector = ().chain(TcpConnector::default());
-    let agent = if url.starts_with("https:") {
-        Agent::with_parts(
-            config,
-            connector.chain(Trust::system().and_then(Tls::new).map_err(SendError::Permanent)?),
-            DefaultResolver::default(),
-        )
-    } else {
-        Agent::with_parts(config, connector, DefaultResolver::default())
-    };
+    let agent = system_agent(config, url.starts_with("https:")).map_err(SendError::Permanent)?;
     let mut request = agent.post(url).content_type("application/json");
     if let Some(authorization) = authorization {
         request = request.header("authorization", authorization);

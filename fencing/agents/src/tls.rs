@@ -9,8 +9,10 @@ use rustls::{AlertDescription, ClientConfig, ClientConnection, Error, StreamOwne
 use std::fmt;
 use std::io::{Read, Write};
 use std::sync::Arc;
+use ureq::Agent;
+use ureq::unversioned::resolver::DefaultResolver;
 use ureq::unversioned::transport::{
-    Buffers, ConnectionDetails, Connector, LazyBuffers, NextTimeout, Transport, TransportAdapter,
+    Buffers, ConnectionDetails, Connector, LazyBuffers, NextTimeout, TcpConnector, Transport, TransportAdapter,
 };
 
 /// Adds TLS to connections.
@@ -56,6 +58,15 @@ impl<In: Transport> Connector<In> for Tls {
         let buffers = LazyBuffers::new(config.input_buffer_size(), config.output_buffer_size());
         Ok(Some(TlsTransport { buffers, stream: StreamOwned::new(connection, socket) }))
     }
+}
+
+/// Returns a client for HTTP or, with `is_secure`, for HTTPS with the certificates that this host trusts.
+pub fn system_agent(config: ureq::config::Config, is_secure: bool) -> Result<Agent, String> {
+    let (connector, resolver) = (().chain(TcpConnector::default()), DefaultResolver::default());
+    if !is_secure {
+        return Ok(Agent::with_parts(config, connector, resolver));
+    }
+    Ok(Agent::with_parts(config, connector.chain(Tls::new(Trust::system()?)?), resolver))
 }
 
 fn untrusted(why: String) -> ureq::Error {

@@ -5,6 +5,7 @@
 
 pub mod journal;
 mod leftover;
+pub mod output_file;
 mod piped;
 mod pressure;
 mod process;

@@ -248,9 +248,7 @@ async fn run_recorded(
         }
         marked(mark);
     }
-    if invocation.program == std::path::Path::new(resource_agents::ocf::OWN_PROGRAM) && invocation.search.is_empty() {
-        invocation.program = crate::find_own_program().unwrap_or(invocation.program);
-    }
+    invocation.program = program::resolve_own_program(&invocation);
     let (lasting, timeout) = (invocation.lasting.clone(), invocation.timeout);
     let identify = |resource| {
         let notes = options.notes.as_ref()?;

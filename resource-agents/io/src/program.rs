@@ -48,7 +48,7 @@ pub(crate) fn start_program(
     context: &Context,
     output: Option<(Stdio, Stdio)>,
 ) -> Result<Child, StartError> {
-    let path = find_program(&invocation.program, &invocation.search)?;
+    let path = find_program(&resolve_own_program(invocation), &invocation.search)?;
     let (mut words, mut env) = (Vec::<std::ffi::OsString>::new(), invocation.env.clone());
     if let Some(group) = &context.group {
         words.extend(["/bin/sh".into(), "-c".into(), JOIN_SCRIPT.into(), group.into()]);
@@ -128,6 +128,12 @@ pub fn find_own_program() -> Option<PathBuf> {
     let beside = std::env::current_exe().ok().map(|running| running.with_file_name(OWN_PROGRAM));
     let usual = DEFAULT_PATH.split(':').map(|directory| Path::new(directory).join(OWN_PROGRAM));
     beside.into_iter().chain(usual).find(|path| path.is_file())
+}
+
+/// Returns the program of an invocation, with its directory if it is `paceline`.
+pub(crate) fn resolve_own_program(invocation: &Invocation) -> PathBuf {
+    let is_own = invocation.program == Path::new(OWN_PROGRAM) && invocation.search.is_empty();
+    is_own.then(find_own_program).flatten().unwrap_or_else(|| invocation.program.clone())
 }
 
 /// Returns `program` itself if it is an absolute path, otherwise the first file with this name in `search`.

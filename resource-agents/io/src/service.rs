@@ -110,6 +110,7 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
             addresses,
             watched: Mutex::default(),
             ends: Mutex::default(),
+            output_writers: Mutex::default(),
         };
         Services { shared: Arc::new(shared), done, under_way: Arc::default() }
     }
@@ -187,6 +188,8 @@ struct SharedState {
     watched: Mutex<BTreeMap<ResourceId, ProcessIdentity>>,
     /// Exits of programs that were children of this daemon.
     ends: Mutex<BTreeMap<ResourceId, program::ProgramExit>>,
+    /// Processes that store the output of services on a host without a journal.
+    output_writers: Mutex<BTreeMap<ResourceId, ProcessIdentity>>,
 }
 
 impl SharedState {

@@ -9,8 +9,10 @@ use super::program::check_verdict;
 use super::record::ServiceRecord;
 use super::{SharedState, Verdict, ok};
 use crate::process::run;
+use crate::program::{Context, resolve_own_program, start_program};
 use config::{Container, Engine, ResourceId};
 use nix::sys::signal::Signal;
+use nix::unistd::Uid;
 use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, reason_of, redact_env};
 use std::collections::BTreeMap;
 use std::fs;
@@ -123,6 +125,15 @@ impl SharedState {
         if finished.exit != Exit::Code(0) {
             return self.engine_error(container, &finished);
         }
+        if !crate::journal::exists() && !resource_agents::has_own_log_driver(container) {
+            // The engine deletes its log with the container. This command ends then, and nothing waits for it.
+            let mut logs =
+                Invocation::new(container.engine.as_str(), words(&["logs", "--follow", &name]), Duration::MAX);
+            logs.search = program_directories();
+            let (shared, id) = (self.clone(), resource.clone());
+            let context = Context { env: self.options.runner.env.clone(), group: None };
+            let _ = Self::run_blocking(move || start_program(&logs, &context, Some(shared.open_output(&id)))).await;
+        }
         match self.inspect(task, container, task.timeout).await {
             Ok(Some(ContainerState { main: Some(main), .. })) => {
                 let note = ServiceRecord { main: Some(main), group: None };
@@ -230,6 +241,9 @@ impl SharedState {
             return (Outcome::Error, "the container is paused".to_owned());
         }
         let Some(check) = &container.check else { return ok() };
+        if let Some(url) = Invocation::check_url(check, task.timeout) {
+            return check_verdict(task, &run(in_network_of(main, url), &self.options.runner).await, &BTreeMap::new());
+        }
         let args = ["exec", &self.container_name(resource), "/bin/sh", "-c", check].map(str::to_owned).to_vec();
         check_verdict(task, &self.run_engine(container, &BTreeMap::new(), args, task.timeout).await, &BTreeMap::new())
     }
@@ -306,6 +320,16 @@ impl SharedState {
         }
         (Outcome::Error, format!("{engine}: {text}"))
     }
+}
+
+/// Returns an invocation that runs a program of this node in the network of a container. The container controls the
+/// replies, so root runs it as `nobody`. For other users, the network belongs to the user namespace of the container.
+fn in_network_of(main: ProcessIdentity, inner: Invocation) -> Invocation {
+    let user =
+        if Uid::effective().is_root() { "--setuid=65534 --setgid=65534" } else { "--user --preserve-credentials" };
+    let mut args = Vec::from_iter(format!("--target={} --net {user}", main.pid).split(' ').map(str::to_owned));
+    args.extend([resolve_own_program(&inner).display().to_string()].into_iter().chain(inner.args));
+    Invocation { program: "nsenter".into(), search: program_directories(), args, ..inner }
 }
 
 /// Creates the missing directories of a replica. Their parents must exist: they may be on a disk that is not mounted.

@@ -1,9 +1,9 @@
-//! Reads the last output of a failed service from the journal or from its container engine.
+//! Reads the last output of a failed service from the journal, its file, or its container engine.
 
 use super::container::logs_to_journal;
 use super::{SharedState, program_directories};
-use crate::journal::{JournalReader, LogMask};
-use crate::process::run;
+use crate::journal::{self, JournalReader, LogMask, RawEntry};
+use crate::process::{lock, run};
 use config::{AgentRef, Service};
 use resource_agents::{Exit, Invocation, LOG_LINES, LogLine, LogSource, ServiceAction, ServiceTask, first_error};
 use std::sync::Arc;
@@ -44,6 +44,17 @@ impl SharedState {
         timeout(limit, reading).await.ok()?.ok()?
     }
 
+    /// Returns the last entries in the file of a service. After the end of a program, they may still be in its pipe.
+    async fn read_file(&self, task: &ServiceTask, source: LogSource, limit: Duration) -> Vec<RawEntry> {
+        let writer = lock(&self.output_writers).get(&task.resource).copied();
+        if let Some(writer) = writer.filter(|_| lock(&self.ends).contains_key(&task.resource)) {
+            let _ = timeout(limit / 2, writer.wait_for_end()).await;
+        }
+        let options = self.options.clone();
+        let mut all = Self::run_blocking(move || crate::output_file::read(&source, &options, &mut (0..u64::MAX))).await;
+        all.split_off(all.len().saturating_sub(SEARCHED_ENTRIES))
+    }
+
     async fn read_output(&self, task: &ServiceTask, since_ms: u64, limit: Duration) -> Option<LastOutput> {
         let mut source = LogSource::default();
         source.add_service(&task.resource, &AgentRef::Service(task.service.clone()));
@@ -62,9 +73,13 @@ impl SharedState {
             }
             _ => {
                 let options = ["--boot".to_owned(), "--reverse".to_owned(), format!("--lines={SEARCHED_ENTRIES}")];
-                let mut reader = JournalReader::start(&source, &self.options, &options).ok()?;
-                while let Some(entry) = timeout(limit, reader.next_entry()).await.ok()?.ok()?
-                    && (entry.wall_ms >= since_ms || lines.len() < LOG_LINES)
+                let reader = journal::exists().then(|| JournalReader::start(&source, &self.options, &options));
+                let mut reader = reader.transpose().ok()?;
+                let mut stored = if reader.is_none() { self.read_file(task, source, limit).await } else { Vec::new() };
+                while let Some(entry) = match &mut reader {
+                    Some(reader) => timeout(limit, reader.next_entry()).await.ok()?.ok()?,
+                    None => stored.pop(),
+                } && (entry.wall_ms >= since_ms || lines.len() < LOG_LINES)
                 {
                     // The reason of the failure has the result of systemd already.
                     let may_be_cause = entry.wall_ms >= since_ms && entry.tag != "systemd";

@@ -1,15 +1,17 @@
 //! Services that are programs in the foreground. Each has a group of its own for all processes that it starts.
 //!
-//! The output goes to the journal, so that neither the end of the daemon nor a slow reader can disturb the program.
+//! The output goes to the journal or to [`output_file`], so that the end of the daemon cannot disturb the program.
 
 use super::cgroup::ServiceGroup;
 use super::process_identity::ProcessIdentity;
 use super::record::ServiceRecord;
 use super::{SharedState, Verdict, lock, ok};
-use crate::journal;
 use crate::process::run_in;
+use crate::program::{Context, start_program};
 use crate::secret::Secrets;
+use crate::{journal, output_file};
 use config::{Program, ResourceId};
+use resource_agents::ocf::OWN_PROGRAM;
 use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, reason_of, redact_env};
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -50,12 +52,12 @@ impl SharedState {
         if let Err(error) = self.notes.write(resource, &note) {
             return (Outcome::Error, format!("cannot record that {resource} is running: {error}"));
         }
-        let mut invocation = shell_invocation(resource, program, &program.run, Duration::MAX);
+        let mut invocation = as_program(resource, program, Invocation::shell(&program.run, Duration::MAX));
         if let Err(why) = Secrets::resolve_env(&mut invocation.env, Instant::now() + SECRET_TIMEOUT).await {
             return (Outcome::Error, why);
         }
-        let (name, context) = (resource.clone(), group.context(&self.options.runner.env));
-        let start = move || crate::program::start_program(&invocation, &context, Some(open_output(&name)));
+        let (shared, name, context) = (self.clone(), resource.clone(), group.context(&self.options.runner.env));
+        let start = move || start_program(&invocation, &context, Some(shared.open_output(&name)));
         let child = match SharedState::run_blocking(start).await {
             Ok(child) => child,
             Err(error) => {
@@ -130,7 +132,8 @@ impl SharedState {
             group.order_scopes().await;
             let Some(check) = &program.check else { return ok() };
             // The check belongs to the service, so that what it leaves running ends with the service.
-            let check = shell_invocation(resource, program, check, task.timeout);
+            let url = Invocation::check_url(check, task.timeout);
+            let check = as_program(resource, program, url.unwrap_or_else(|| Invocation::shell(check, task.timeout)));
             let finished = run_in(check, &group.context(&self.options.runner.env)).await;
             return check_verdict(task, &finished, &program.env);
         }
@@ -182,27 +185,38 @@ impl ProgramExit {
     }
 }
 
-/// Returns the invocation for a command line of a program, with its user and its variables.
-fn shell_invocation(resource: &ResourceId, program: &Program, line: &str, timeout: Duration) -> Invocation {
+/// Returns an invocation with the user and the variables of a program.
+fn as_program(resource: &ResourceId, program: &Program, invocation: Invocation) -> Invocation {
     let env = program.env.clone().into_iter().chain([("PACELINE_RESOURCE".to_owned(), resource.to_string())]).collect();
-    Invocation { env, user: program.user.clone(), ..Invocation::shell(line, timeout) }
+    Invocation { env, user: program.user.clone(), ..invocation }
 }
 
-/// Returns standard output and standard error for a program.
-fn open_output(resource: &ResourceId) -> (Stdio, Stdio) {
-    connect_journal(resource).map_or_else(
-        |error| {
-            tracing::warn!(%error, "cannot connect {resource} to the journal: its output is lost");
+impl SharedState {
+    /// Returns standard output and standard error for a service. Blocks like the start of a program.
+    pub(super) fn open_output(&self, resource: &ResourceId) -> (Stdio, Stdio) {
+        let stream = if journal::exists() { connect_journal(resource) } else { self.connect_file(resource) };
+        stream.and_then(|it| Ok((it.try_clone()?.into(), it.into()))).unwrap_or_else(|error| {
+            tracing::warn!(%error, "cannot store the output of {resource}");
             (Stdio::null(), Stdio::null())
-        },
-        |(out, err)| (Stdio::from(out), Stdio::from(err)),
-    )
+        })
+    }
+
+    /// Starts the process that stores the output of a service, see [`output_file`], and returns its input.
+    fn connect_file(&self, resource: &ResourceId) -> io::Result<OwnedFd> {
+        let file = output_file::path(&self.options, resource.as_str()).display().to_string();
+        let mut invocation = Invocation::new(OWN_PROGRAM, vec![output_file::COMMAND.to_owned(), file], Duration::MAX);
+        invocation.stdin = Some(String::new());
+        let child = start_program(&invocation, &Context::default(), Some((Stdio::null(), Stdio::null())));
+        let mut child = child.map_err(|error| io::Error::other(Exit::NotStarted(error).to_string()))?;
+        let process = child.id().and_then(|pid| ProcessIdentity::find(pid.cast_signed()));
+        lock(&self.output_writers).extend(process.map(|it| (resource.clone(), it)));
+        child.stdin.take().ok_or(io::ErrorKind::BrokenPipe)?.into_owned_fd()
+    }
 }
 
-/// Opens standard output and standard error for a program. The journal shows them under the name of the resource.
-fn connect_journal(resource: &ResourceId) -> io::Result<(OwnedFd, OwnedFd)> {
+/// Opens a stream that the journal shows under the name of the resource.
+fn connect_journal(resource: &ResourceId) -> io::Result<OwnedFd> {
     let mut stream = UnixStream::connect(journal::SOCKET)?;
     stream.write_all(journal::stream_header(resource.as_str()).as_bytes())?;
-    let out = OwnedFd::from(stream);
-    Ok((out.try_clone()?, out))
+    Ok(stream.into())
 }

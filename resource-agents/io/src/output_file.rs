@@ -64,7 +64,7 @@ fn store(mut input: impl BufRead, path: &Path) {
     }
 }
 
-/// Returns the entries of a source in a period, oldest first, and advances its start. Times and cursors are nanoseconds.
+/// Returns the entries of a source in a period, oldest first, and advances its start. Times are in nanoseconds.
 pub fn read(source: &LogSource, services: &ServiceOptions, period: &mut Range<u64>) -> Vec<RawEntry> {
     let mut all: Vec<(u64, RawEntry)> = Vec::new();
     for writer in &source.writers {

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 /// External crates that a pure package may use, because they do no I/O.
-const PURE_OUTSIDE: [&str; 26] = [
+const PURE_OUTSIDE: [&str; 27] = [
     "aes",
     "base64",
     "bincode",
@@ -16,6 +16,7 @@ const PURE_OUTSIDE: [&str; 26] = [
     "fastrand",
     "form_urlencoded",
     "hmac",
+    "http",
     "jiff",
     "md-5",
     "petgraph",

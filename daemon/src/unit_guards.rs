@@ -4,11 +4,11 @@ use anyhow::{Context, Result};
 use membership_io::durable;
 use resource_agents::UnitGuards;
 use std::path::Path;
-use std::sync::mpsc::{Sender, channel};
+use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
-/// Pause after a failed update.
-const RETRY_PAUSE: Duration = Duration::from_secs(60);
+/// Time after which an update is repeated. It may have failed, or `systemctl revert` may have deleted a guard.
+const REPEAT_PAUSE: Duration = Duration::from_secs(60);
 
 /// Starts the thread, and returns its queue.
 pub(crate) fn start_writer() -> Result<Sender<UnitGuards>> {
@@ -19,15 +19,12 @@ pub(crate) fn start_writer() -> Result<Sender<UnitGuards>> {
     let run = move || {
         let mut next = queue.recv().ok();
         while let Some(guards) = queue.try_iter().last().or(next) {
-            next = match resource_agents_io::update_guards(&guards, write) {
-                Ok(()) => queue.recv().ok(),
-                Err(error) => {
-                    tracing::warn!("cannot update the guards in /etc/systemd/system, which apply at boot: {error}");
-                    match queue.recv_timeout(RETRY_PAUSE) {
-                        Err(std::sync::mpsc::RecvTimeoutError::Timeout) => Some(guards),
-                        received => received.ok(),
-                    }
-                }
+            if let Err(error) = resource_agents_io::update_guards(&guards, write) {
+                tracing::warn!("cannot update the guards in /etc/systemd/system, which apply at boot: {error}");
+            }
+            next = match queue.recv_timeout(REPEAT_PAUSE) {
+                Err(RecvTimeoutError::Timeout) => Some(guards),
+                received => received.ok(),
             };
         }
     };

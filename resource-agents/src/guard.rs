@@ -7,17 +7,19 @@ use std::collections::BTreeMap;
 /// Guards of one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnitGuards {
-    /// Managed units, by their names in the cluster file.
+    /// Units of resources, by their names in the cluster file.
     pub units: BTreeMap<String, GuardedUnit>,
-    /// `true` if the node is in maintenance mode. Other nodes may run the units, so they still must not start at boot.
+    /// `true` if the node or the cluster is in maintenance mode. Then no unit is managed here.
     pub is_lifted: bool,
 }
 
-/// Place of a managed unit in the cluster file.
+/// Place of a unit in the cluster file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GuardedUnit {
     /// Resource that uses the unit.
     pub resource: ResourceId,
     /// Outermost group or clone that contains the resource, or else the resource itself.
     pub outermost: ResourceId,
+    /// `false` if people may start the unit. It may run elsewhere, so a boot or a package still must not start it.
+    pub is_managed: bool,
 }

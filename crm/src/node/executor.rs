@@ -97,16 +97,16 @@ impl LocalExecutor {
     }
 }
 
-/// Returns the units that the cluster manages.
+/// Returns the units of all resources.
 pub(crate) fn guarded_units(cib: &Cib) -> BTreeMap<String, GuardedUnit> {
     let definitions = &cib.definitions;
     let guarded = |(id, agent): (&ResourceId, &AgentRef)| {
         let AgentRef::Service(Service::Unit(unit)) = agent else { return None };
         let outermost = ResourceId::new(&definitions.enclosing_chain(id.as_str()).first()?.id).ok()?;
         let is_managed = definitions.may_be_managed(id) && !cib.status.by_rules.resources.contains(id);
-        is_managed.then(|| (unit.clone(), GuardedUnit { resource: id.clone(), outermost }))
+        Some((unit.clone(), GuardedUnit { resource: id.clone(), outermost, is_managed }))
     };
-    cib.config.resources.iter().filter(|_| !definitions.properties.maintenance_mode).filter_map(guarded).collect()
+    cib.config.resources.iter().filter_map(guarded).collect()
 }
 
 /// Returns the services that may be unmanaged, by the names that executors know.

@@ -19,7 +19,7 @@ const UNITS: [(&str, &str); 6] = [
         "[Unit]\nOnFailure=alarm.service\n[Service]\nExecStart=/bin/sleep infinity\nExecStartPre=/bin/touch /run/ran\n\
          ExecStopPost=/bin/touch /run/ran\n[Install]\nWantedBy=bus.target\n",
     ),
-    ("alarm.service", "[Service]\nExecStart=/bin/touch /run/ran\n"),
+    ("alarm.service", "[Service]\nExecStart=/bin/touch /run/ran\nRemainAfterExit=yes\n"),
     ("front.service", "[Unit]\nRequires=back.service\nAfter=back.service\n[Service]\nExecStart=/bin/sleep infinity\n"),
     ("back.service", "[Service]\nExecStart=/bin/sleep infinity\n"),
     ("alarm.timer", "[Timer]\nOnActiveSec=1d\n"),
@@ -134,8 +134,10 @@ pub fn with_package() -> Result<(), String> {
     shell(&hosts, "alpha", "paceline status --json | grep -q '\"failures\": *\\[\\]'")?;
 
     // The holder loses power, and boots without its daemon.
-    shell(&hosts, "alpha", "paceline resource move all beta --wait")?;
+    shell(&hosts, "alpha", "systemctl start alarm.service; paceline resource move all beta --wait")?;
     await_holder(&hosts, "beta")?;
+    // The service of the timer has stopped with it.
+    shell(&hosts, "alpha", "test $(systemctl is-active alarm.service) = inactive")?;
     shell(&hosts, "alpha", "rm /run/ran")?;
     expect_refusal(&hosts, "alpha")?;
     shell(&hosts, "beta", "paceline cluster disable; systemctl enable --no-reload srv.mount")?;
@@ -158,6 +160,14 @@ pub fn with_package() -> Result<(), String> {
         ("resource unmanage site", "resource manage site"),
     ] {
         shell(&hosts, "gamma", &format!("paceline {lift} --wait"))?;
+        until(&hosts, "gamma", "test -e /run/paceline/unmanaged/www.service")?;
+        shell(&hosts, "gamma", &format!("{UPDATE}\ntest ! -e /run/ran"))?;
+        if lift.starts_with("property") {
+            hosts.cut_power("gamma")?;
+            hosts.boot("gamma")?;
+            until(&hosts, "gamma", "test -e /run/paceline/unmanaged/www.service; systemctl is-active bus.target")?;
+            shell(&hosts, "gamma", "test ! -e /run/ran")?;
+        }
         until(&hosts, "gamma", BY_HAND)?;
         shell(&hosts, "gamma", &format!("paceline {end} --wait"))?;
         until(&hosts, "gamma", "! systemctl -q is-active site && test ! -e /run/paceline/units/www.service/unmanaged")?;

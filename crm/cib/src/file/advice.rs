@@ -9,8 +9,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-/// Default timeout for the start and stop of a systemd unit. By default, systemd itself gives up after 90 s
-/// (`DefaultTimeoutStartSec`, `DefaultTimeoutStopSec`) and kills units that do not stop.
+/// Default timeout for the operations of a systemd unit. By default, systemd itself gives up after 90 s
+/// (`DefaultTimeoutStartSec`, `DefaultTimeoutStopSec`) and kills units that do not stop. A monitor waits for the end of
+/// a `systemctl restart`.
 const UNIT_TIMEOUT: Duration = Duration::from_secs(100);
 
 /// Settings that OCF agents recommend, by agent name.
@@ -76,9 +77,9 @@ impl AgentAdvice {
     /// Returns the timeouts that an agent recommends for its operations.
     pub fn timeouts(&self, agent: &AgentRef) -> BTreeMap<OperationName, Duration> {
         match agent {
-            AgentRef::Service(Service::Unit(_)) => {
-                [OperationName::Start, OperationName::Stop].map(|name| (name, UNIT_TIMEOUT)).into()
-            }
+            AgentRef::Service(Service::Unit(_)) => [OperationName::Start, OperationName::Stop, OperationName::Monitor]
+                .map(|name| (name, UNIT_TIMEOUT))
+                .into(),
             agent => self.of(agent).map(|advice| advice.timeouts.clone()).unwrap_or_default(),
         }
     }

@@ -44,7 +44,7 @@ pub(crate) struct RemoteNodes {
     image_names: ImageNames,
     /// Services that may be unmanaged.
     unmanaged: BTreeSet<ResourceId>,
-    /// Units that the cluster manages.
+    /// Units of all resources.
     guarded: BTreeMap<String, GuardedUnit>,
 }
 

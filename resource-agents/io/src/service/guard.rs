@@ -18,13 +18,16 @@ const PLACES: [&str; 2] = ["/etc/systemd/system", RUNTIME_UNITS];
 /// Name of a guard. It sorts after `override.conf`, which may reset the conditions of the unit.
 const GUARD: &str = "paceline-guard.conf";
 
-/// Unit that runs before a start without a permit, and logs the reason for the refusal.
+/// Unit that runs before a start without a permit. It permits the start of an unmanaged unit, or logs the refusal.
 const EXPLAINER: (&str, &str) = ("paceline-guard@.service", include_str!("paceline-guard@.service"));
 
 /// Parent of one directory of permits for each unit. A permit is named after the unit whose start needs it.
 const PERMITS: &str = "/run/paceline/units";
 
-/// Name of the permit of a unit that people may start.
+/// Directory with one file for each unit that people may start. The explainer then creates the permit.
+const UNMANAGED: &str = "/run/paceline/unmanaged";
+
+/// Name of the permit for a start by people.
 const LIFTED: &str = "unmanaged";
 
 /// Function that writes a file and its directory, so that they survive a power failure.
@@ -59,7 +62,7 @@ fn entries(directory: impl AsRef<Path>) -> impl Iterator<Item = PathBuf> {
     fs::read_dir(directory).into_iter().flatten().flatten().map(|it| it.path())
 }
 
-fn guard_text(unit: &str, GuardedUnit { resource, outermost }: &GuardedUnit) -> String {
+fn guard_text(unit: &str, GuardedUnit { resource, outermost, .. }: &GuardedUnit) -> String {
     format!(
         "# paceline: {unit} was not started: only the cluster starts it. To run it on this node: `paceline resource \
          move {outermost} NODE`. To start it by hand: `paceline resource unmanage {resource}`. If the daemon is \
@@ -87,9 +90,11 @@ pub fn update_guards(guards: &UnitGuards, write: WriteFile) -> io::Result<()> {
     }
     let mut files = Vec::from_iter((!guards.units.is_empty()).then(|| (EXPLAINER.0.into(), EXPLAINER.1.into())));
     for (unit, guarded) in &guards.units {
-        if guards.is_lifted {
-            permit(unit, LIFTED);
+        let mark = Path::new(UNMANAGED).join(unit);
+        if guards.is_lifted || !guarded.is_managed {
+            result = fs::create_dir_all(UNMANAGED).and_then(|()| fs::write(mark, "")).and(result);
         } else {
+            let _ = fs::remove_file(mark);
             let _ = fs::remove_file(permit_path(unit, LIFTED));
         }
         files.push((format!("{unit}.d/{GUARD}"), guard_text(unit, guarded)));

@@ -159,7 +159,7 @@ impl Units {
             let path: OwnedObjectPath = link.call_manager("LoadUnit", &next).await?;
             for name in link.get_list(&path, "Names").await? {
                 let Some(other) = guarded(&name) else { continue };
-                if next == unit || own.as_ref() == Some(&other.outermost) {
+                if next == unit || !other.is_managed || own.as_ref() == Some(&other.outermost) {
                     guard::permit(&name, unit);
                     continue;
                 }
@@ -337,6 +337,7 @@ impl Units {
             // Another resource uses the unit, so this one has not started it.
             Err(_) => return Ok(ok()),
         };
+        let triggered = link.get_list(&path, "Triggers").await?;
         // They are outside the unit, so systemd would leave those running that ignore SIGTERM.
         let containers = find_containers(&link.processes(&state.id).await?);
         containers.iter().copied().for_each(release_scopes);
@@ -354,6 +355,12 @@ impl Units {
         let left = self.kill_remaining(link, &state.id).await? + containers.iter().filter(|it| it.is_alive()).count();
         if left > 0 {
             return Ok((Outcome::Error, format!("cannot kill {left} processes of {}", state.id)));
+        }
+        // systemd leaves the service of a socket or a timer running.
+        for name in triggered {
+            if let failed @ (Outcome::Error, _) = Box::pin(self.stop(link, resource, &name)).await? {
+                return Ok(failed);
+            }
         }
         self.unwatch_unit(&path);
         // Otherwise each later probe would report the same failure again.

@@ -23,6 +23,13 @@ impl Check<'_, '_, '_> {
             // The default is the placeholder for an invalid agent.
             let Some((id, agent)) = self.config.resources.get_key_value(resource.id.as_str()) else { continue };
             let Some(around) = top.chain(&resource.id).filter(|_| *agent != AgentRef::default()) else { continue };
+            for path in resource.meta.iter().filter_map(|it| it.values.pid_file.as_ref()) {
+                if matches!(agent, AgentRef::Service(_)) || !path.starts_with('/') {
+                    let span = self.spots.position(&ConfigPart::Resource(id.clone()));
+                    let hint = "it needs an absolute path, and an OCF agent or `start` and `stop` commands".to_owned();
+                    self.report.warning(span, format!("`pid-file` has no effect on `{id}`"), Some(hint));
+                }
+            }
             let mut needs = Vec::new();
             for it in &resource.operations {
                 let demotes = (it.options.on_fail == Some(OnFail::Demote)).then_some(("`on-fail`", "demote"));

@@ -125,16 +125,12 @@ impl SharedState {
         if finished.exit != Exit::Code(0) {
             return self.engine_error(container, &finished);
         }
+        let state = self.inspect(task, container, task.timeout).await;
         if !crate::journal::exists() && !resource_agents::has_own_log_driver(container) {
-            // The engine deletes its log with the container. This command ends then, and nothing waits for it.
-            let mut logs =
-                Invocation::new(container.engine.as_str(), words(&["logs", "--follow", &name]), Duration::MAX);
-            logs.search = program_directories();
-            let (shared, id) = (self.clone(), resource.clone());
-            let context = Context { env: self.options.runner.env.clone(), group: None };
-            let _ = Self::run_blocking(move || start_program(&logs, &context, Some(shared.open_output(&id)))).await;
+            let main = state.as_ref().ok().and_then(|it| it.as_ref()?.main);
+            tokio::spawn(self.clone().copy_output(resource.clone(), container.engine, main));
         }
-        match self.inspect(task, container, task.timeout).await {
+        match state {
             Ok(Some(ContainerState { main: Some(main), .. })) => {
                 let note = ServiceRecord { main: Some(main), group: None };
                 if let Err(error) = self.notes.write(resource, &note) {
@@ -147,6 +143,23 @@ impl SharedState {
             Ok(Some(ended)) => (Outcome::Error, format!("container exited immediately (status {})", ended.exit_status)),
             Ok(None) => (Outcome::Error, format!("the container {name} disappeared after its start")),
             Err(verdict) => verdict,
+        }
+    }
+
+    /// Stores the output of a container until its main process has ended. The engine deletes its log with the container.
+    async fn copy_output(self: Arc<Self>, resource: ResourceId, engine: Engine, main: Option<ProcessIdentity>) {
+        let args = ["logs", "--follow", &self.container_name(&resource)].map(str::to_owned).to_vec();
+        let logs =
+            Invocation { search: program_directories(), ..Invocation::new(engine.as_str(), args, Duration::MAX) };
+        let context = Context { env: self.options.runner.env.clone(), group: None };
+        let started = Self::run_blocking(move || start_program(&logs, &context, Some(self.open_output(&resource))));
+        let Ok(mut child) = started.await else { return };
+        if let Some(main) = main {
+            main.wait_for_end().await;
+        }
+        // podman may miss the end of a container that is removed at once.
+        if timeout(EXIT_TIMEOUT, child.wait()).await.is_err() {
+            let _ = child.kill().await;
         }
     }
 

@@ -76,7 +76,7 @@ pub(super) fn wait_and_check(
     Err(failure.hint("see: paceline status; for the reasons: paceline explain RESOURCE"))
 }
 
-/// Waits until the cluster is idle, and all starts have succeeded.
+/// Waits until the cluster is idle, and the running services have stayed healthy.
 pub(super) fn await_rest(client: &mut Client, context: &Context<'_>, timeout: Duration) -> Result<(), Failure> {
     let began = Instant::now();
     loop {

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// State to wait for, as in `status --json`: `db started`, `db promoted on beta`, `beta online` [default: the
-    /// cluster is idle, and all starts have succeeded]
+    /// cluster is idle, and running services have stayed healthy]
     #[arg(value_name = "CONDITION")]
     condition: Vec<String>,
     /// Maximum time to wait, such as 30s or 5m

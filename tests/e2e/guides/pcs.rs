@@ -59,6 +59,11 @@ pub fn every_command() -> Result<(), String> {
                 // Services of the guide that cannot run here have left failures.
                 run(sandbox, "resource cleanup --wait")?;
             }
+            if command == "resource promotable db" {
+                // Commands cannot promote a service.
+                run(sandbox, "resource delete db --force --yes --wait")?;
+                run(sandbox, "resource create db ocf:pacemaker:Stateful --force --yes")?;
+            }
             // The fence device of a sandbox has another name.
             let command = command.replace(" pdu", " power");
             if let Err(error) = run(sandbox, &format!("{command}{how}")) {

@@ -8,7 +8,8 @@ use std::time::{Duration, Instant};
 const UNIT: &str = "[Service]\nRuntimeDirectory=worker\n\
                     ExecStart=/bin/sh -c 'sleep 1; ! test -e /run/bad && touch /run/worker/ready && exec sleep 1d'\n";
 
-const WORKER: &str = "[resources.worker]\nagent = \"systemd:worker\"\nprefer = { alpha = 100 }\n";
+const WORKER: &str =
+    "[resources.worker]\nagent = \"systemd:worker\"\nprefer = { alpha = 100 }\nmin-healthy-time = '10s'\n";
 
 fn status(hosts: &Hosts) -> Result<Summary, String> {
     serde_json::from_str(&hosts.paceline("beta", &["status", "--json"])?).map_err(|it| it.to_string())
@@ -38,13 +39,12 @@ fn expect_one_problem_and_incident(hosts: &Hosts) -> Result<(), String> {
 pub fn moves_and_returns() -> Result<(), String> {
     let hosts = &Hosts::with_systemd("crash-loop", WORKER, |it| it.write("etc/systemd/system/worker.service", UNIT))?;
     let working = || NODES.into_iter().find(|node| hosts.run(node, &["test", "-e", "/run/worker/ready"]).is_ok());
-    let crash = |node| hosts.run(node, &["systemctl", "kill", "--signal=KILL", "worker.service"]);
     hosts.wait_until_idle("alpha", NODES.len())?;
     wait_for(hosts, "the worker on alpha", || working().filter(|node| *node == "alpha"))?;
 
     hosts.run("alpha", &["touch", "/run/bad"])?;
-    crash("alpha")?;
-    let other = wait_for(hosts, "the worker on another node", || working().filter(|node| *node != "alpha"))?;
+    hosts.run("alpha", &["systemctl", "kill", "--signal=KILL", "worker.service"])?;
+    wait_for(hosts, "the worker on another node", || working().filter(|node| *node != "alpha"))?;
     expect_one_problem_and_incident(hosts)?;
     let explained = hosts.paceline("beta", &["explain", "worker"])?;
     if !Vec::from_iter(explained.split_whitespace()).join(" ").contains("a crash loop") {
@@ -52,7 +52,10 @@ pub fn moves_and_returns() -> Result<(), String> {
     }
 
     NODES.iter().try_for_each(|node| hosts.run(node, &["touch", "/run/bad"]).map(drop))?;
-    crash(other)?;
+    match hosts.paceline("beta", &["resource", "restart", "worker", "--wait"]) {
+        Err(error) if error.contains("worker failed on") => {}
+        result => return Err(format!("a restart into a crash loop must fail: {result:?}")),
+    }
     let has_looped = |it: &Summary| it.failures.iter().filter(|it| it.count >= 3).count() == NODES.len();
     wait_for(hosts, "a crash loop on each node", || status(hosts).ok().filter(has_looped))?;
     NODES.iter().try_for_each(|node| hosts.run(node, &["rm", "/run/bad"]).map(drop))?;

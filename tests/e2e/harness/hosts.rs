@@ -155,6 +155,9 @@ impl Hosts {
         let directory = hosts.directory.display().to_string();
         for node in hosts.names.clone() {
             let mut machine = hosts.create_machine(node, "")?;
+            if super::debian_13::root().is_some() {
+                machine.share(&programs::directory(), &programs::directory());
+            }
             machine.install_daemon()?;
             let settings = format!("{directory}/bundle/{node}/local.toml");
             let start = format!("[Service]\nExecStart=\nExecStart=/usr/sbin/pacelined --config {settings}\n");

@@ -108,7 +108,8 @@ impl<'a> Forecast<'a> {
                 self.found.unprobed.extend(probes.cloned());
                 append_graph(&mut self.graph, self.trial.run(&plan.graph));
                 last = plan.graph;
-            } else if let Some(end) = plan.waits.all().filter_map(Wait::pause_end).min() {
+            } else if let Some(end) = plan.waits.all().filter(|it| it.is_short()).filter_map(Wait::pause_end).min() {
+                // In a longer pause, the cluster is at rest, and the next attempt will probably fail too.
                 self.trial.wall_ms = end;
             } else if plan.steps.is_none() {
                 return Ok(plan);

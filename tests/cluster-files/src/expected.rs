@@ -17,7 +17,7 @@ const ADVISED: [(Action, u64); 5] = [
 ];
 const ADVISED_INTERVAL: u64 = 3_000;
 
-/// Timeout for starts and stops of systemd units, in milliseconds.
+/// Timeout for operations of systemd units, in milliseconds.
 const UNIT_TIMEOUT: u64 = 100_000;
 
 /// Monitor interval of services without an agent, in milliseconds.
@@ -81,7 +81,7 @@ impl Service {
         let own = self.operation(action, interval_ms).or(probed.flatten()).and_then(|operation| operation.timeout_ms);
         let advised = match self.agent {
             Agent::Ocf => ADVISED.iter().find(|(of, _)| *of == action).map(|(_, timeout)| *timeout),
-            Agent::Unit if action != Action::Monitor => Some(UNIT_TIMEOUT),
+            Agent::Unit => Some(UNIT_TIMEOUT),
             _ => None,
         };
         own.or(intent.timeout_ms).or(advised).unwrap_or(DEFAULT_TIMEOUT)

@@ -47,8 +47,8 @@ fn text(db: &str) -> String {
         rest += &service(&wanted(number));
         rest += "target-role = \"stopped\"\n";
     }
-    // A member reports an idle cluster until it learns that a timer of the DC has repeated a failed start. The simulated
-    // world tests these repetitions.
+    // A member reports an idle cluster until it learns that a timer of the DC has repeated a failed start. The
+    // simulated world tests these repetitions.
     rest += "[properties]\nstart-failure-is-fatal = true\n";
     let job = format!("[jobs.backup]\nrun = \"save\"\nschedule = \"* * * * *\"\nwith = \"{db}\"\n");
     file(THREE, &format!("{rest}{job}[[colocation]]\ndependent = \"web\"\nprimary = \"{db}\"\n"))

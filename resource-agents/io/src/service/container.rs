@@ -146,7 +146,7 @@ impl SharedState {
         }
     }
 
-    /// Stores the output of a container until its main process has ended. The engine deletes its log with the container.
+    /// Stores the output of a container until its main process has ended. The engine deletes its log with it.
     async fn copy_output(self: Arc<Self>, resource: ResourceId, engine: Engine, main: Option<ProcessIdentity>) {
         let args = ["logs", "--follow", &self.container_name(&resource)].map(str::to_owned).to_vec();
         let logs =

@@ -11,7 +11,7 @@ mod clone_constraint;
 mod constraint;
 mod device;
 mod fields;
-mod guest;
+mod implied_bans;
 mod job;
 mod level;
 mod names;
@@ -112,7 +112,8 @@ impl ConfigDraft {
         spots.defined.extend(written.resources.iter().map(|it| it.id.clone()));
         written.constraints = constraint::read(&file, &mut spots, report);
         replace_parts(&mut written.constraints, &written.resources);
-        written.constraints.locations.extend(guest::bans(&nodes));
+        written.constraints.locations.extend(implied_bans::for_guests(&nodes));
+        written.constraints.locations.extend(implied_bans::for_databases(&nodes, &written.resources));
         written.fencing_levels = shared.into_iter().map(|level| level.value).collect();
         let config = Config {
             cluster,

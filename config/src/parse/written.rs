@@ -6,7 +6,7 @@ mod resource;
 mod values;
 
 use super::fields::Fields;
-use super::guest::GUEST_OF;
+use super::implied_bans::GUEST_OF;
 use super::setting;
 use super::value::Located;
 use crate::meta::MetaAttributes;

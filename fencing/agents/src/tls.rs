@@ -10,7 +10,7 @@ use std::fmt;
 use std::io::{Read, Write};
 use std::sync::Arc;
 use ureq::Agent;
-use ureq::unversioned::resolver::DefaultResolver;
+use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{
     Buffers, ConnectionDetails, Connector, LazyBuffers, NextTimeout, TcpConnector, Transport, TransportAdapter,
 };
@@ -60,9 +60,26 @@ impl<In: Transport> Connector<In> for Tls {
     }
 }
 
+/// Tries `::1` last. Any user can listen there, on the port of a service that has only IPv4.
+#[derive(Debug)]
+struct Ipv4LoopbackFirst;
+
+impl Resolver for Ipv4LoopbackFirst {
+    fn resolve(
+        &self,
+        uri: &ureq::http::Uri,
+        config: &ureq::config::Config,
+        timeout: NextTimeout,
+    ) -> Result<ResolvedSocketAddrs, ureq::Error> {
+        let mut addresses = DefaultResolver::default().resolve(uri, config, timeout)?;
+        addresses.sort_by_key(|it| it.ip() == std::net::Ipv6Addr::LOCALHOST);
+        Ok(addresses)
+    }
+}
+
 /// Returns a client for HTTP or, with `is_secure`, for HTTPS with the certificates that this host trusts.
 pub fn system_agent(config: ureq::config::Config, is_secure: bool) -> Result<Agent, String> {
-    let (connector, resolver) = (().chain(TcpConnector::default()), DefaultResolver::default());
+    let (connector, resolver) = (().chain(TcpConnector::default()), Ipv4LoopbackFirst);
     if !is_secure {
         return Ok(Agent::with_parts(config, connector, resolver));
     }

@@ -70,18 +70,22 @@ pub(crate) fn start_program(
         .envs(&context.env)
         .envs(env)
         .current_dir("/")
-        .process_group(0)
         // If the caller has stopped waiting for the start, nothing else ends the child.
         .kill_on_drop(output.is_none())
         .stdin(if invocation.stdin.is_some() { Stdio::piped() } else { Stdio::null() });
     let (out, err) = output.unwrap_or_else(|| (Stdio::piped(), Stdio::piped()));
     command.stdout(out).stderr(err);
-    if matches!(invocation.lasting, LeftoverPolicy::Kept(_)) {
-        // SAFETY: runs in the child between fork and exec, and only makes one system call.
-        #[expect(unsafe_code, reason = "std offers no other way to make a child a subreaper")]
+    let is_subreaper = matches!(invocation.lasting, LeftoverPolicy::Kept(_));
+    if is_subreaper || invocation.user.is_some() {
+        // SAFETY: runs in the child between fork and exec, and only makes two system calls.
+        #[expect(unsafe_code, reason = "std offers no other way to make a child a subreaper, or to begin a session")]
         unsafe {
-            command.pre_exec(|| Ok(nix::sys::prctl::set_child_subreaper(true)?));
+            // In the session of the daemon, a service could join the process groups of others.
+            command
+                .pre_exec(move || Ok(nix::unistd::setsid().and(nix::sys::prctl::set_child_subreaper(is_subreaper))?));
         }
+    } else {
+        command.process_group(0);
     }
     let mut busy = 0;
     loop {

@@ -108,6 +108,8 @@ async fn a_check_runs_as_the_user_and_leaves_nothing_after_the_stop() {
     let worker = locking(&home, "worker", "ready(); time.sleep(60)");
     let ready = home.join("ready").display().to_string();
     let check = format!("test -e {ready} || {{ env -i setsid {worker} & }}; test -e {ready} -a $(id -u) = {NOBODY}");
+    // In the session of the daemon, it could join the process groups of others.
+    let check = format!("{check} -a $(ps -o sid= $$) != {}", nix::unistd::getsid(None).unwrap());
     let service = Service::Program(Program { check: Some(check), ..program("sleep 60".to_owned()) });
     let mut node = Node::new(&scratch, BTreeMap::new());
     assert_eq!(node.ask_within(&service, ServiceAction::Start, LIMIT).await, (Outcome::Ok, String::new()));

@@ -110,6 +110,17 @@ fn an_agent_sees_no_attribute_of_a_remote_node_that_may_not_run_its_resource() {
 }
 
 #[test]
+fn postgresql_does_not_start_on_a_remote_node() {
+    let mut cluster = with_far();
+    let database = "[resources.pg]\nagent = 'postgresql'\nparams.without_standby = 'wait'\n\
+                    [clones.pgs]\nresource = 'pg'\npromotable = true\n";
+    let text = super::cluster::file(super::THREE, &format!("{}{database}", far()));
+    let plan = format!("{:?}", cluster.ask("beta", ControlRequest::Plan { text }));
+    let starts = |name: &str| plan.contains(&format!("start pg on {name}"));
+    assert!(starts("beta") && !starts("far"), "{plan}");
+}
+
+#[test]
 fn a_remote_node_gets_neither_the_log_nor_the_masks_of_a_banned_resource() {
     for ban in BANS {
         let mut cluster = with_ban(ban);

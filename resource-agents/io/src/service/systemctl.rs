@@ -28,20 +28,26 @@ pub(super) async fn run_action(action: ServiceAction, unit: &str, stop_mode: &st
             }
         },
         ServiceAction::Stop => {
-            // A unit that does not exist cannot be stopped. Its state shows the result in any case.
-            run(&["stop", &format!("--job-mode={stop_mode}"), "--", unit]).await?;
-            loop {
-                let (state, is_empty) = read_state(unit).await?;
-                if !state.is_down() {
-                    sleep(CHECK_PAUSE).await;
-                } else if is_empty {
-                    return Some(ok());
-                } else {
-                    run(&["kill", "--signal=SIGKILL", "--", unit]).await?;
-                    sleep(CHECK_PAUSE).await;
-                }
+            // systemd leaves the service of a socket or a timer running.
+            let triggered = run(&["show", "--property=Triggers", "--value", "--", unit]).await?;
+            for unit in [unit].into_iter().chain(triggered.split_whitespace()) {
+                stop(unit, stop_mode).await?;
             }
+            Some(ok())
         }
+    }
+}
+
+async fn stop(unit: &str, mode: &str) -> Option<()> {
+    // A unit that does not exist cannot be stopped. Its state shows the result in any case.
+    run(&["stop", &format!("--job-mode={mode}"), "--", unit]).await?;
+    loop {
+        match read_state(unit).await? {
+            (state, true) if state.is_down() => return Some(()),
+            (state, false) if state.is_down() => drop(run(&["kill", "--signal=SIGKILL", "--", unit]).await?),
+            _ => {}
+        }
+        sleep(CHECK_PAUSE).await;
     }
 }
 

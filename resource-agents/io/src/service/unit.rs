@@ -215,6 +215,12 @@ impl Units {
                 Err(error) => {
                     tracing::debug!(%error, "systemd did not reply");
                     *self.link.lock().await = None;
+                    // Any user of the bus can disturb it, and a stop that times out gets the node fenced.
+                    if began.elapsed() > BUS_TIMEOUT
+                        && let Some(verdict) = systemctl::run_action(action, unit, self.stop_mode()).await
+                    {
+                        return verdict;
+                    }
                     sleep(RETRY_PAUSE).await;
                 }
             }

@@ -50,6 +50,11 @@ const SCRIPTS: [(&str, &str, &str); 3] = [
         "preun",
         "case $1 in remove | 0)\n\
          systemctl stop pacelined paceline-arbiter paceline-metrics\n\
+         for guard in /etc/systemd/system/*.d/paceline-guard.conf; do\n\
+         test -e \"$guard\" && unit=$(systemctl show -p Id --value -- \"$(basename \"${guard%.d/*}\")\") &&\n\
+         test \"$(systemctl is-enabled -- \"$unit\")\" = enabled &&\n\
+         echo \"warning: $unit starts at each boot, even if the cluster runs it; run: systemctl disable $unit\"\n\
+         done\n\
          for units in /etc/systemd/system /run/systemd/system; do\n\
          rm -f $units/*.d/paceline-guard.conf $units/paceline-guard@.service\n\
          done ;;\n\

@@ -149,7 +149,10 @@ pub fn with_package() -> Result<(), String> {
     expect_refusal(&hosts, "beta")?;
 
     // The daemon of beta is still stopped when a resource is deleted.
+    // The stop of a timer includes its service, also without the message bus.
+    shell(&hosts, "alpha", "systemctl start alarm.service; systemctl stop dbus.socket dbus.service")?;
     shell(&hosts, "alpha", "paceline resource delete timer --yes --wait")?;
+    shell(&hosts, "alpha", "test $(systemctl is-active alarm.service) = inactive; systemctl start dbus.socket")?;
     until(&hosts, "gamma", "systemctl start alarm.timer; systemctl is-active alarm.timer; systemctl stop alarm.timer")?;
     shell(&hosts, "beta", "paceline cluster start")?;
     until(&hosts, "beta", "systemctl start alarm.timer; systemctl is-active alarm.timer; systemctl stop alarm.timer")?;
@@ -169,6 +172,21 @@ pub fn with_package() -> Result<(), String> {
             shell(&hosts, "gamma", "test ! -e /run/ran")?;
         }
         until(&hosts, "gamma", BY_HAND)?;
+        shell(&hosts, "gamma", &format!("{UPDATE}\ntest ! -e /run/ran"))?;
+        // The name of a process means nothing.
+        shell(
+            &hosts,
+            "gamma",
+            &format!("cp /bin/sleep /run/dpkg; /run/dpkg 60 >/dev/null 2>&1 &\n{BY_HAND}; kill $!"),
+        )?;
+        if lift.starts_with("node") {
+            shell(
+                &hosts,
+                "gamma",
+                "systemctl stop pacelined; systemctl start site && exit 1; systemctl start pacelined",
+            )?;
+            until(&hosts, "gamma", "paceline wait")?;
+        }
         shell(&hosts, "gamma", &format!("paceline {end} --wait"))?;
         until(&hosts, "gamma", "! systemctl -q is-active site && test ! -e /run/paceline/units/www.service/unmanaged")?;
         until(&hosts, "gamma", "systemctl show -p Wants site | grep -q paceline-guard")?;
@@ -187,7 +205,13 @@ pub fn with_package() -> Result<(), String> {
         return Err(format!("the second copy has interrupted the healthy one\n{}", hosts.logs()));
     }
 
-    shell(&hosts, "gamma", &format!("dpkg --no-triggers --remove paceline; {NO_GUARD}; {BY_HAND}"))?;
+    shell(
+        &hosts,
+        "gamma",
+        &format!(
+            "dpkg --no-triggers --remove paceline >/run/said; grep 'systemctl disable' /run/said; {NO_GUARD}; {BY_HAND}"
+        ),
+    )?;
     shell(&hosts, "beta", &format!("paceline cluster destroy --yes; {NO_GUARD}; {BY_HAND}"))
 }
 

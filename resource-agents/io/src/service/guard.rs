@@ -21,10 +21,14 @@ const GUARD: &str = "paceline-guard.conf";
 /// Unit that runs before a start without a permit. It permits the start of an unmanaged unit, or logs the refusal.
 const EXPLAINER: (&str, &str) = ("paceline-guard@.service", include_str!("paceline-guard@.service"));
 
+/// Shell command that succeeds while dpkg runs as root. Anybody can name a process `dpkg`.
+const HAS_DPKG: &str = "(for it in /proc/[0-9]*; do test -O $$it -a $$it/exe -ef /usr/bin/dpkg && exit; done)";
+
 /// Parent of one directory of permits for each unit. A permit is named after the unit whose start needs it.
 const PERMITS: &str = "/run/paceline/units";
 
-/// Directory with one file for each unit that people may start. The explainer then creates the permit.
+/// Directory with one file for each unit that people may start. The explainer then creates the permit. The unit of the
+/// daemon deletes it, because a stopped daemon would not learn that the cluster manages a unit again.
 const UNMANAGED: &str = "/run/paceline/unmanaged";
 
 /// Name of the permit for a start by people.
@@ -63,12 +67,19 @@ fn entries(directory: impl AsRef<Path>) -> impl Iterator<Item = PathBuf> {
 }
 
 fn guard_text(unit: &str, GuardedUnit { resource, outermost, .. }: &GuardedUnit) -> String {
+    let escaped = unit.replace('\\', r"\\");
+    // Otherwise an update of its package would start a service that was stopped by hand, and now runs on another node.
+    let revoke = format!(
+        "[Service]\nExecStopPost=-+/bin/sh -c 'test ! -e \"$$0\" || {HAS_DPKG} || rm -f \"$$1\"/*' \
+         {UNMANAGED}/{escaped} {PERMITS}/{escaped}\n"
+    );
+    let revoke = if unit.ends_with(".service") { &revoke } else { "" };
     format!(
         "# paceline: {unit} was not started: only the cluster starts it. To run it on this node: `paceline resource \
          move {outermost} NODE`. To start it by hand: `paceline resource unmanage {resource}`. If the daemon is \
          stopped: `paceline cluster start`\n\
          [Unit]\nWants=paceline-guard@{unit}.service\nAfter=paceline-guard@{unit}.service\n\
-         ConditionPathIsDirectory={PERMITS}/{unit}\nAssertDirectoryNotEmpty={PERMITS}/{unit}\n"
+         ConditionPathIsDirectory={PERMITS}/{unit}\nAssertDirectoryNotEmpty={PERMITS}/{unit}\n{revoke}"
     )
 }
 
@@ -88,7 +99,8 @@ pub fn update_guards(guards: &UnitGuards, write: WriteFile) -> io::Result<()> {
             let _ = fs::remove_dir(&directory);
         }
     }
-    let mut files = Vec::from_iter((!guards.units.is_empty()).then(|| (EXPLAINER.0.into(), EXPLAINER.1.into())));
+    let explainer = || (EXPLAINER.0.into(), EXPLAINER.1.replace("HAS_DPKG", HAS_DPKG));
+    let mut files = Vec::from_iter((!guards.units.is_empty()).then(explainer));
     for (unit, guarded) in &guards.units {
         let mark = Path::new(UNMANAGED).join(unit);
         if guards.is_lifted || !guarded.is_managed {

@@ -24,6 +24,13 @@ pub struct Alert {
     pub timeout: Duration,
 }
 
+impl Alert {
+    /// Returns the recipient of each call of the program. Without recipients, one call has an empty one.
+    pub fn called_for(&self) -> impl Iterator<Item = &str> {
+        self.recipients.iter().map(String::as_str).chain(self.recipients.is_empty().then_some(""))
+    }
+}
+
 /// Program that an alert calls.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AlertProgram {
@@ -59,14 +66,17 @@ pub enum AlertKind {
     Resource,
     /// A node attribute changed.
     Attribute,
-    /// A risk appeared, such as a full disk or a node that cannot be fenced.
-    Risk,
+    /// A problem began, got worse, needs an operator, or ended.
+    Problem,
 }
 
 impl AlertKind {
+    /// Kinds for which Pacemaker calls an agent by default.
+    pub const OF_PACEMAKER: [AlertKind; 3] = [AlertKind::Node, AlertKind::Fencing, AlertKind::Resource];
+
     /// All kinds of events.
     pub const ALL: [AlertKind; 5] =
-        [AlertKind::Node, AlertKind::Fencing, AlertKind::Resource, AlertKind::Attribute, AlertKind::Risk];
+        [AlertKind::Node, AlertKind::Fencing, AlertKind::Resource, AlertKind::Attribute, AlertKind::Problem];
 
     /// Returns the kind's name in the cluster file and in `CRM_alert_kind`.
     #[must_use]
@@ -76,7 +86,7 @@ impl AlertKind {
             AlertKind::Fencing => "fencing",
             AlertKind::Resource => "resource",
             AlertKind::Attribute => "attribute",
-            AlertKind::Risk => "risk",
+            AlertKind::Problem => "problem",
         }
     }
 }

@@ -69,6 +69,7 @@ use plan_cache::PlanCache;
 use report::alerts::Alerts;
 use report::announcer::{self, Announcer};
 use report::blackout::PossibleBlackout;
+use report::problem_alerts::ProblemAlerts;
 use report::risks::Risks;
 use report::status_line;
 use resource_agents::UnitGuards;
@@ -111,6 +112,7 @@ pub struct Node {
     /// Resources that rules made unmanaged when this node's ring started to leave.
     unmanaged: BTreeSet<ResourceId>,
     plans: PlanCache,
+    problem_alerts: ProblemAlerts,
     queries: NodeQueries,
     reboots: RebootProgress,
     remote: RemoteNodes,
@@ -165,6 +167,7 @@ impl Node {
             leave: LeaveProgress::default(),
             unmanaged: BTreeSet::new(),
             plans: PlanCache::default(),
+            problem_alerts: ProblemAlerts::default(),
             queries: NodeQueries::default(),
             reboots: RebootProgress::new(options.boot),
             remote: RemoteNodes::default(),
@@ -234,6 +237,7 @@ impl Node {
             self.leave.deadline(),
             self.stall.deadline(),
             self.risks.deadline(),
+            self.problem_alerts.deadline(),
             self.reboots.deadline(),
             self.jobs.deadline(),
             self.unstable.deadline(),
@@ -504,7 +508,12 @@ impl Node {
                 // The invocation may have read the metadata of a fence agent.
                 self.member.moved = true;
             }
-            InvocationKey::Alert(invocation) => self.alerts.on_done(&mut self.member, now, invocation, &finished),
+            InvocationKey::Alert(invocation) => {
+                if let Some((message, has_arrived)) = self.alerts.on_done(&mut self.member, now, invocation, &finished)
+                {
+                    self.problem_alerts.on_sent(&mut self.member, now, message, has_arrived);
+                }
+            }
             InvocationKey::Job(invocation) => self.jobs.on_done(&mut self.member, now, invocation, &finished),
             InvocationKey::Reboot => self.reboots.on_prepared(&mut self.member, &finished),
             InvocationKey::Metadata(invocation) => {
@@ -546,12 +555,10 @@ impl Node {
                 }
             }
             (Requester::Reboots, ResultContent::Change(change)) => self.reboots.on_checked(&mut self.member, change),
-            (
-                Requester::Dc | Requester::People(_) | Requester::Client(_) | Requester::Moves | Requester::Reboots,
-                _,
-            ) => {
-                unreachable!("a result matches its request")
+            (Requester::Alerts, ResultContent::Problems(problems)) => {
+                self.problem_alerts.on_problems(&mut self.member, now, &mut self.alerts, problems)
             }
+            _ => unreachable!("a result matches its request"),
         }
     }
 
@@ -713,6 +720,13 @@ impl Node {
                 self.jobs.clocks.record(node, *wall_ms, now);
             }
         }
+        if let CibChange::Alerted { alert, is_open } = change {
+            self.problem_alerts.on_recorded(now, alert);
+            // Without quorum, the CIB has ignored the change.
+            if *is_open && origin.node == self.member.me && !self.member.cib().durable.alerts.contains(alert) {
+                self.problem_alerts.keep(alert);
+            }
+        }
         if let CibChange::Job { job, .. } = change
             && origin.node == self.member.me
         {
@@ -843,7 +857,10 @@ impl Node {
         self.announcer.announce_blocked(member, now);
         let own = self.own_risks();
         self.risks.report(&mut self.member, now, own.clone());
-        self.risks.announce(&mut self.member, now, own, &self.announcer, &mut self.alerts, &self.returns);
+        let has_changed = self.risks.announce(&mut self.member, now, own, &self.announcer, &self.returns);
+        if self.problem_alerts.needs_problems(&mut self.member, now, has_changed) {
+            self.request_problems(now);
+        }
     }
 
     /// Requests and runs plans, if this node is DC.

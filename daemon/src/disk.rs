@@ -9,7 +9,8 @@ use crate::config_history::ConfigHistory;
 use crate::dropped::DroppedChanges;
 use crate::secrets::HostKey;
 use anyhow::{Context, Result, bail};
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use cib::{Durable, Generation};
 use config::NodeId;
 use crm::node::Input;
@@ -115,15 +116,16 @@ pub fn check_writable(directory: &Path) -> Result<()> {
 pub fn find_risk(directory: &Path, me: &NodeId) -> Option<Risk> {
     let path = directory.display();
     if let Err(error) = File::options().write(true).open(directory.join(LOCK)) {
-        return Some(Risk::new(RiskKind::Disk, me, format!("{me} cannot write its state to {path}: {error}")));
+        return Some(Risk::new(ProblemKind::Disk, me, format!("{me} cannot write its state to {path}: {error}")));
     }
     let disk = statvfs(directory).ok()?;
     let (bytes, inodes) = ENOUGH_FREE;
     let lacks_space = disk.blocks_available() < (disk.blocks() / 20).min(bytes / disk.fragment_size().max(1));
     let lacks_inodes = disk.files_available() < (disk.files() / 20).min(inodes);
     let what = lacks_space.then_some("space").or(lacks_inodes.then_some("inodes"))?;
-    let text = format!("the disk of {path} on {me} is almost full: it is low on free {what}. Delete files there");
-    Some(Risk::new(RiskKind::Disk, format!("{path} on {me}"), text))
+    let advice = format!("Make room on that disk, but delete nothing in {path}");
+    let text = format!("the disk of {path} on {me} is almost full: it is low on free {what}");
+    Some(Risk::new(ProblemKind::Disk, format!("{path} on {me}"), text).with_advice(advice))
 }
 
 /// Opens or creates a file, and keeps its blocks.

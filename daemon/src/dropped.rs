@@ -1,7 +1,8 @@
 //! Archive of changes that this node had stored, and that the cluster does not have: for example those of a partition
 //! that continued while quorum was forced elsewhere. Each is a risk until an operator moves its file away.
 
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use cib::Durable;
 use config::NodeId;
 use membership_io::durable;
@@ -65,9 +66,12 @@ impl DroppedChanges {
             let (changes, path) = (changes.join("; "), path.display());
             let text = format!(
                 "{me} had changes that the cluster does not have, and has dropped them: {changes}. Its cluster file is \
-                 kept there as {path}. Make the changes again if you need them, then delete this file"
+                 kept there as {path}"
             );
-            Some(Risk::new(RiskKind::Configuration, format!("{path} on {me}"), text))
+            Some(
+                Risk::new(ProblemKind::Configuration, format!("{path} on {me}"), text)
+                    .with_advice("Make the changes again if you need them, then delete this file"),
+            )
         };
         self.files().into_iter().filter_map(describe).collect()
     }

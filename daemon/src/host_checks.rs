@@ -15,7 +15,7 @@ use crate::power;
 use anyhow::{Context, Result};
 use api::HostReport;
 use api::image::image_names;
-use api::risk::{HostProblem, ProblemKind};
+use api::risk::{HostFault, HostProblem};
 use config::{AgentRef, Config, Container, Engine, ResourceId, Service};
 use crm::host_check::{HostNeeds, Validation};
 use crm::node::Input;
@@ -120,7 +120,7 @@ impl HostChecks {
             };
             let problems = find_problems(&needs.agents, &ocf_root, &programs).into_iter();
             // A second timeout would delay the report too much.
-            let hangs = problems.clone().any(|it| matches!(it.kind, ProblemKind::Hangs(_)));
+            let hangs = problems.clone().any(|it| matches!(it.kind, HostFault::Hangs(_)));
             let images = if hangs { None } else { find_images(&image_names(needs.agents.values()), &programs) };
             let devices = check_devices(&needs, &directories);
             let alerts = needs.alerts.into_iter().filter(|(_, path)| !Path::new(path).exists());
@@ -162,7 +162,7 @@ fn check_requests(
             found = find_problems(&config.resources, ocf_root, programs);
             // An engine can store its images in another directory, so that nothing shows when a missing one arrives.
             // Nor does anything show when a program responds again.
-            let may_end = |kind: &_| matches!(kind, ProblemKind::MissingImage { .. } | ProblemKind::Hangs(_));
+            let may_end = |kind: &_| matches!(kind, HostFault::MissingImage { .. } | HostFault::Hangs(_));
             let is_known = !found.iter().any(|it| may_end(&it.kind));
             last = is_known.then_some((Arc::clone(&config), times));
         }
@@ -194,7 +194,7 @@ fn units(agents: &Agents) -> impl Iterator<Item = (&ResourceId, &str)> {
 fn bus_problems(config: &Config) -> impl Iterator<Item = HostProblem> {
     let is_missing = Path::new(SYSTEMD).exists() && UnixStream::connect(MESSAGE_BUS).is_err();
     let problem =
-        |(resource, _): (&ResourceId, _)| HostProblem { resource: resource.clone(), kind: ProblemKind::NoMessageBus };
+        |(resource, _): (&ResourceId, _)| HostProblem { resource: resource.clone(), kind: HostFault::NoMessageBus };
     units(&config.resources).filter(move |_| is_missing).map(problem)
 }
 
@@ -203,7 +203,7 @@ fn active_units(config: &Config, directory: &Path) -> impl Iterator<Item = HostP
     let active = |(_, unit): &(_, &str)| directory.join(format!("invocation:{unit}")).is_symlink();
     let problem = |(resource, unit): (&ResourceId, &str)| HostProblem {
         resource: resource.clone(),
-        kind: ProblemKind::ActiveUnit(unit.to_owned()),
+        kind: HostFault::ActiveUnit(unit.to_owned()),
     };
     units(&config.resources).filter(active).map(problem)
 }
@@ -261,10 +261,10 @@ fn find_problems(agents: &Agents, ocf_root: &Path, programs: &Programs) -> Vec<H
     let units: BTreeMap<&str, &ResourceId> = units(agents).map(|(resource, unit)| (unit, resource)).collect();
     for (resource, agent) in agents {
         let missing = files(agent, ocf_root).into_iter().find(|file| !file.exists());
-        let kind = missing.map(|file| ProblemKind::MissingFile(file.display().to_string()));
+        let kind = missing.map(|file| HostFault::MissingFile(file.display().to_string()));
         let kind = kind.or_else(|| match agent {
             AgentRef::Service(Service::Container(container)) => {
-                let hangs = ProblemKind::Hangs(container.engine.as_str().to_owned());
+                let hangs = HostFault::Hangs(container.engine.as_str().to_owned());
                 // An engine that hangs is started only once.
                 if problems.iter().any(|it| it.kind == hangs) { Some(hangs) } else { programs.find_image(container) }
             }
@@ -277,7 +277,7 @@ fn find_problems(agents: &Agents, ocf_root: &Path, programs: &Programs) -> Vec<H
         let shown = programs.run("systemctl", show.into_iter().chain(units.keys().copied()));
         problems.extend(match shown.exit {
             Exit::TimedOut => {
-                let kind = ProblemKind::Hangs("systemctl".to_owned());
+                let kind = HostFault::Hangs("systemctl".to_owned());
                 units.into_values().map(|it| HostProblem { resource: it.clone(), kind: kind.clone() }).collect()
             }
             // Without systemd, the probes of the resources fail.
@@ -293,9 +293,9 @@ fn unit_problems(units: &BTreeMap<&str, &ResourceId>, shown: &str) -> Vec<HostPr
         let has = |line: &str| state.lines().any(|it| it == line);
         let unit = (*unit).to_owned();
         let kind = if has("LoadState=not-found") {
-            ProblemKind::MissingUnit(unit)
+            HostFault::MissingUnit(unit)
         } else if has("LoadState=masked") {
-            ProblemKind::MaskedUnit(unit)
+            HostFault::MaskedUnit(unit)
         } else {
             return None;
         };
@@ -324,7 +324,7 @@ impl Programs {
     }
 
     /// Returns the problem of a container's image, if there is one.
-    fn find_image(&self, container: &Container) -> Option<ProblemKind> {
+    fn find_image(&self, container: &Container) -> Option<HostFault> {
         let engine = container.engine.as_str();
         let question = match container.engine {
             Engine::Podman => "exists",
@@ -333,10 +333,10 @@ impl Programs {
         match self.run(engine, ["image", question, &container.image]).exit {
             Exit::Code(1) => {
                 let command = resource_agents_io::image_command(container);
-                Some(ProblemKind::MissingImage { image: container.image.clone(), command })
+                Some(HostFault::MissingImage { image: container.image.clone(), command })
             }
-            Exit::TimedOut => Some(ProblemKind::Hangs(engine.to_owned())),
-            Exit::NotStarted(StartError::Missing(_)) => Some(ProblemKind::MissingFile(engine.to_owned())),
+            Exit::TimedOut => Some(HostFault::Hangs(engine.to_owned())),
+            Exit::NotStarted(StartError::Missing(_)) => Some(HostFault::MissingFile(engine.to_owned())),
             _ => None,
         }
     }
@@ -361,8 +361,8 @@ mod tests {
         assert_eq!(
             found.collect::<Vec<_>>(),
             [
-                ("shop".to_owned(), ProblemKind::MaskedUnit("b.service".to_owned())),
-                ("web".to_owned(), ProblemKind::MissingUnit("d.service".to_owned())),
+                ("shop".to_owned(), HostFault::MaskedUnit("b.service".to_owned())),
+                ("web".to_owned(), HostFault::MissingUnit("d.service".to_owned())),
             ]
         );
     }
@@ -395,7 +395,7 @@ mod tests {
         fs::remove_file(&agent).unwrap();
         assert_ne!(read_times(&config, &root), before);
         let found = find_problems(&config.resources, &root, &programs);
-        assert!(matches!(&found[..], [HostProblem { kind: ProblemKind::MissingFile(_), .. }]));
+        assert!(matches!(&found[..], [HostProblem { kind: HostFault::MissingFile(_), .. }]));
         fs::remove_dir_all(&root).unwrap();
     }
 
@@ -414,7 +414,7 @@ mod tests {
         let began = Instant::now();
         let found = find_problems(&config.resources, &root, &programs);
         let found: Vec<_> = found.into_iter().map(|it| (it.resource.to_string(), it.kind)).collect();
-        let hangs = |resource: &str, program: &str| (resource.to_owned(), ProblemKind::Hangs(program.to_owned()));
+        let hangs = |resource: &str, program: &str| (resource.to_owned(), HostFault::Hangs(program.to_owned()));
         assert_eq!(found, [hangs("db", "podman"), hangs("shop", "podman"), hangs("web", "systemctl")]);
         assert!(began.elapsed() < Duration::from_secs(10), "{:?}", began.elapsed());
         fs::remove_dir_all(&root).unwrap();
@@ -428,7 +428,7 @@ mod tests {
         let text = "[cluster]\nname = \"a\"\n[nodes.a]\naddresses = [\"10.0.0.1\"]\n\
                     [resources.db]\nagent = \"systemd:db\"\n[resources.web]\nagent = \"systemd:web\"\n";
         let config = config::parse(text).config.expect("a valid file");
-        let unit = ProblemKind::ActiveUnit("web.service".to_owned());
+        let unit = HostFault::ActiveUnit("web.service".to_owned());
         assert_eq!(active_units(&config, &root).collect::<Vec<_>>(), [HostProblem { resource: id("web"), kind: unit }]);
         fs::remove_dir_all(&root).unwrap();
     }

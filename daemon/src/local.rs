@@ -4,7 +4,8 @@
 
 use crate::Misconfigured;
 use anyhow::{Context, Result, bail};
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use config::NodeId;
 use serde::Deserialize;
 use std::net::SocketAddr;
@@ -130,12 +131,9 @@ impl LocalConfig {
         if std::fs::read_to_string(path).ok()?.lines().filter(is_setting).eq(active.lines().filter(is_setting)) {
             return None;
         }
-        let text = format!(
-            "{0} on {node} has no effect, and is not the active configuration. Delete it, and use `paceline config \
-             edit`. Or replace the whole configuration with it: paceline apply {0}",
-            path.display()
-        );
-        Some(Risk::new(RiskKind::Configuration, format!("cluster.toml of {node}"), text))
+        let text = format!("{} on {node} has no effect, and is not the active configuration", path.display());
+        let risk = Risk::new(ProblemKind::Configuration, format!("cluster.toml of {node}"), text);
+        Some(risk.with_remedy("Delete it. To change the cluster", "paceline config edit"))
     }
 }
 
@@ -173,7 +171,7 @@ mod tests {
         };
         assert_eq!(risk("first-start.toml", "a = 1\n"), None);
         std::fs::write(dir.join("cluster.toml"), "a = 2\n\n# draft\n").unwrap();
-        assert!(risk("first-start.toml", "a = 1\n").unwrap().text.contains("paceline apply /"));
+        assert!(risk("first-start.toml", "a = 1\n").unwrap().to_string().contains("paceline config edit"));
         assert_eq!([risk("first-start.toml", "a = 2\n"), risk("./cluster.toml", "a = 1\n")], [None, None]);
         std::fs::rename(dir.join("cluster.toml"), dir.join("first-start.toml")).unwrap();
         assert_eq!(LocalConfig::load(&dir.join("local.toml")).unwrap().cluster_file, dir.join("first-start.toml"));

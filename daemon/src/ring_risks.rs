@@ -1,6 +1,7 @@
 //! Risks that the ring thread's status shows: links that are down, and nodes that only some members reach.
 
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use config::NodeId;
 use membership_io::{PeerStatus, RingThreadStatus};
 use std::collections::BTreeMap;
@@ -34,13 +35,13 @@ fn link_risks(
                     "{peer} is kept out of the cluster although {me} reaches it, because {node} has not stored a new \
                      ring number. Check whether the disk of {node} is read-only, full or hangs"
                 );
-                risks.push(Risk::new(RiskKind::Disk, peer, text));
+                risks.push(Risk::new(ProblemKind::Disk, peer, text));
             } else if is_up {
                 let text = format!(
                     "{peer} is kept out of the cluster although {me} reaches it, because another member does not. \
                      Check the network between {peer} and the other nodes"
                 );
-                risks.push(Risk::new(RiskKind::Link, peer, text));
+                risks.push(Risk::new(ProblemKind::Link, peer, text));
             }
             continue;
         }
@@ -48,8 +49,8 @@ fn link_risks(
         risks.extend(down.map(|(at, _)| {
             let (one, other) = if me < peer { (me, peer) } else { (peer, me) };
             let name = format!("link {} between {one} and {other}", at + 1);
-            let text = format!("{name} is down: the loss of the other one separates them. See");
-            Risk::new(RiskKind::Link, name, text).with_remedy("paceline link status")
+            let text = format!("{name} is down: the loss of the other one separates them");
+            Risk::new(ProblemKind::Link, name, text).with_remedy("See", "paceline link status")
         }));
     }
     risks
@@ -97,6 +98,6 @@ mod tests {
         assert_eq!(found("alpha", "beta", &[false, false], false), [""; 0], "it is off");
         let peers = [(node("beta"), peer(&[true]))].into();
         let [risk] = &link_risks(&node("alpha"), &peers, |_| false, |it| Some(it.clone()))[..] else { panic!() };
-        assert!(risk.kind == RiskKind::Disk && risk.text.contains("the disk of beta"), "{risk:?}");
+        assert!(risk.kind == ProblemKind::Disk && risk.text.contains("the disk of beta"), "{risk:?}");
     }
 }

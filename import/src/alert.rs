@@ -61,6 +61,9 @@ fn read_alert<'a>(
         }
         Ok(())
     })?;
+    if on.is_empty() {
+        on.extend(AlertKind::OF_PACEMAKER);
+    }
     let name = AlertId::new(&id).map_err(|error| format!("invalid name: {error}"));
     let program = if run.starts_with('/') { Ok(()) } else { Err(format!("{run:?} is not an absolute path")) };
     Ok(match name.and_then(|name| program.map(|()| name)) {

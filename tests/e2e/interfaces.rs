@@ -12,6 +12,7 @@ pub mod explain;
 pub mod incident;
 pub mod input;
 pub mod monitoring;
+pub mod on_call;
 pub mod operator;
 pub mod outages;
 pub mod records;

@@ -331,6 +331,11 @@ fn timed_tests() -> Vec<Test> {
         ("Debian 13: a virtual machine", Needs::Debian13(stacks::GUEST.files), || stacks::test(&stacks::GUEST)),
         ("Debian 13: from Pacemaker and back", Needs::Debian13(takeover::FILES), takeover::there_and_back),
         ("systemd: ordinary changes interrupt no service", Needs::Long(changes), site::ordinary_changes),
+        (
+            "on call: messages, rules and screens",
+            Needs::Long(interfaces::on_call::FILES),
+            interfaces::on_call::messages,
+        ),
         ("services: logs of all nodes", Needs::Long(page::FILES), services::output::of_all_nodes),
         ("services: a crash loop", Needs::Long(page::FILES), services::crash_loop::moves_and_returns),
         ("services: forged lines in logs", Needs::Long(replicas::FILES), services::output::not_forged),

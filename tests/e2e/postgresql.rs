@@ -1,7 +1,7 @@
 //! The agent `postgresql` on hosts with systemd, with a client that writes all the time.
 
 pub mod bench;
-mod database;
+pub mod database;
 pub mod faults;
 pub mod guide;
 pub mod hostile;

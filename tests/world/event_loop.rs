@@ -581,6 +581,9 @@ impl World {
             self.record_violation(Err(crate::Violation::new("world", text)));
             return;
         };
+        if matches!(call, AgentCall::Alert) {
+            self.record_message(&invocation.env);
+        }
         let fate = match call {
             AgentCall::Service(verb, _) => draw_service_result(&mut self.rng, verb, self.manners, invocation.timeout),
             AgentCall::Store(verb) => verb.draw_result(&mut self.rng, self.manners, invocation.timeout),

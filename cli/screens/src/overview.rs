@@ -18,11 +18,11 @@ pub(crate) use action::Action;
 pub(crate) use buttons::{Button, Offer, move_targets};
 pub(crate) use effects::Effects;
 pub(crate) use events::{EventRow, RecentEvents};
-pub(crate) use headline::{Headline, describe_outages, describe_resource};
-pub(crate) use label::{Label, Mark, Place, join_some, sentence};
+pub(crate) use headline::{Headline, describe_resource};
+pub(crate) use label::{Label, Mark, Place};
 pub use matrix::state_label;
 pub(crate) use matrix::{Column, Matrix, MatrixRow, describe_node, node_label};
-pub(crate) use needs::{Need, describe_failure, failures_of};
+pub(crate) use needs::Need;
 pub(crate) use run::{ActionResult, preview_action, run_action, run_paceline};
 pub(crate) use work::{Work, job_label};
 
@@ -74,8 +74,7 @@ impl Overview {
 
     /// Returns `true` if a visible duration grows, so that the overview changes without news.
     pub(crate) fn is_counting(&self) -> bool {
-        let counts =
-            |it: &Summary| !it.fencing.is_empty() || it.resources.iter().any(|it| headline::down_since(it).is_some());
+        let counts = |it: &Summary| it.resources.iter().any(|it| api::health::down_since(it).is_some());
         self.silent.is_none() && self.summary.as_deref().is_some_and(counts)
     }
 

@@ -84,13 +84,12 @@ fn test_alert(name: &str, how: RunOptions, context: &Context<'_>) -> Result<(), 
     let host = super::question::host_name();
     let variables = [("kind", "node"), ("node", &host), ("desc", "this is a test"), ("version", PACEMAKER_VERSION)];
     let variables: Variables = variables.map(|(name, value)| (name, value.to_owned())).into();
-    let nobody = [String::new()];
-    let recipients = if alert.recipients.is_empty() { &nobody[..] } else { &alert.recipients[..] };
+    let recipients = Vec::from_iter(alert.called_for());
     if how.dry_run {
         return context
             .end_dry_run(&format!("send {} to the alert {name}", api::format_count(recipients.len(), "test event")));
     }
-    if config::secrets_named(alert.env.values().chain(recipients)).next().is_some() {
+    if config::secrets_named(alert.env.values().chain(&alert.recipients)).next().is_some() {
         resource_agents_io::provide_secrets(&super::secret::request_values(&mut client)?, &[]);
     }
     let mut failed = Vec::new();

@@ -5,8 +5,7 @@ use super::cluster::path::{MIN_PACKET, is_ring_reachable};
 use super::cluster::{active_pacemaker, enabled_replacements};
 use api::control::{ControlRequest, ControlResponse, RingReport};
 use api::format_count;
-use api::health::{Health, sorted_problems};
-use api::risk::RiskKind;
+use api::problem::ProblemKind;
 use client::{Failure, REPLY_TIMEOUT, Style};
 use config::{Address, AgentRef, Config, Service};
 use nix::ifaddrs::getifaddrs;
@@ -14,6 +13,7 @@ use nix::sys::socket::SockaddrStorage;
 use resource_agents_io::NetworkManager;
 use resource_agents_io::watchdog::{Description, WatchdogHost};
 use screens::render::text::wrap;
+use screens::render::time::Clock;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::Write;
@@ -28,8 +28,8 @@ pub(super) const DEFAULT_PORT: u16 = 5405;
 /// Maximum size of the ring's packets, in bytes of UDP payload: what fits in an Ethernet frame with IPv6.
 const FULL_PACKET: u16 = 1452;
 
-/// Start of the ids of the checks for risks.
-const RISK_PREFIX: &str = "risk-";
+/// Start of the ids of the checks for problems of the cluster.
+const PROBLEM_PREFIX: &str = "problem-";
 
 /// Number of writes that measure the disk.
 const WRITES: u32 = 20;
@@ -112,11 +112,11 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     if args.json {
         context.output.json(&checks);
     } else {
-        let is_risk = |check: &Check| check.id.starts_with(RISK_PREFIX);
-        let has_cluster = checks.iter().any(is_risk);
-        checks.retain(|check| !is_risk(check) || check.problem.is_some());
-        if has_cluster && !checks.iter().any(is_risk) {
-            checks.push(Check::new("risks", "the cluster has no risks", None));
+        let is_of_cluster = |check: &Check| check.id.starts_with(PROBLEM_PREFIX);
+        let has_cluster = checks.iter().any(is_of_cluster);
+        checks.retain(|check| !is_of_cluster(check) || check.problem.is_some());
+        if has_cluster && !checks.iter().any(is_of_cluster) {
+            checks.push(Check::new("problems", "the cluster has no problems", None));
         }
         let paint = context.output.paint;
         for check in &checks {
@@ -155,18 +155,14 @@ fn check_cluster(context: &Context<'_>) -> Result<Vec<Check>, Failure> {
     if let ControlResponse::Ring(ring) = client.request(&ControlRequest::Ring, REPLY_TIMEOUT)? {
         checks.push(check_packet_sizes(&ring));
     }
-    let problems = sorted_problems(&summary);
-    let is_risk = |text: &str| summary.risks.iter().any(|it| it.text == text);
-    let worst = problems.iter().find(|it| it.health != Health::Ok && !is_risk(&it.text));
-    let problem = worst.map(|it| format!("{}; see: paceline status", it.text));
-    checks.push(Check::new("health", "no node or resource has a problem", problem));
-    checks.extend(RiskKind::ALL.map(|kind| {
-        let risks = summary.risks.iter().filter(|risk| risk.kind == kind);
-        let texts: Vec<&str> = risks.map(|risk| risk.text.as_str()).collect();
+    checks.extend(ProblemKind::ALL.map(|(kind, name, _)| {
+        let problems = summary.problems.iter().filter(|it| it.kind == kind);
+        let remedy = |it: &api::problem::Problem| String::from_iter(it.remedy.iter().map(|it| format!(". {it}")));
+        let texts = Vec::from_iter(problems.map(|it| it.describe(Clock::system().now_ms()) + &remedy(it)));
         let problem = (!texts.is_empty()).then(|| texts.join("; "));
         Check::new(
-            &format!("{RISK_PREFIX}{}", kind.as_str()),
-            &format!("the cluster has no risk of the kind {}", kind.as_str()),
+            &format!("{PROBLEM_PREFIX}{name}"),
+            &format!("the cluster has no problem of the kind {name}"),
             problem,
         )
     }));

@@ -70,7 +70,11 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
     let (args, mode, done) = match command {
         NodeCommand::Remove(Remove { name, how }) => {
             edit_config(|words| FileChange::RemoveNode(words.concat()), vec![name.clone()], &how, context)?;
-            return if how.is_cluster_change() { keys::revoke_removed(&name, context) } else { Ok(()) };
+            if how.is_cluster_change() {
+                keys::revoke_removed(&name, context)?;
+                context.output.line(&format!("next, on {name} if its host still exists: paceline cluster destroy"));
+            }
+            return Ok(());
         }
         NodeCommand::Rename { old, new, how } => {
             edit_config(FileChange::RenameNode, vec![old.clone(), new.clone()], &how, context)?;

@@ -309,11 +309,7 @@ fn start_sandbox(
     }
     let state = match &up.summary {
         Some(summary) => {
-            format!(
-                "are one cluster after {}, DC {}",
-                screens::render::time::format_span(started.elapsed()),
-                dc_name(summary)
-            )
+            format!("are one cluster after {}, DC {}", api::format_span(started.elapsed()), dc_name(summary))
         }
         None => "are started".to_owned(),
     };

@@ -5,7 +5,7 @@ use super::wait::{STATES_HINT, find_parts, is_state};
 use api::health::is_down;
 use api::summary::Summary;
 use client::{DaemonOptions, Failure, News, follow_cluster};
-use screens::render::status::{StatusSection, format_status};
+use screens::render::status::{StatusSection, format_brief_status, format_status};
 use screens::render::time::Clock;
 use screens::state_label;
 
@@ -24,6 +24,9 @@ pub(crate) struct Args {
     /// Show only these sections
     #[arg(long, value_name = "SECTIONS", value_delimiter = ',', value_enum, conflicts_with = "json")]
     section: Vec<StatusSection>,
+    /// Also show all notes and failures, and what follows from each problem. A name, --state or --section does so, too
+    #[arg(long)]
+    full: bool,
     /// Show the status again after each change
     #[arg(long, short)]
     watch: bool,
@@ -89,6 +92,9 @@ impl Args {
     }
 
     fn print(&self, summary: &Summary, context: &Context<'_>) {
+        if !self.full && self.section.is_empty() && self.names.is_empty() && self.state.is_empty() {
+            return context.output.print(&format_brief_status(summary, &Clock::system(), context.output.paint));
+        }
         let mut sections = self.section.clone();
         if sections.is_empty() {
             sections.extend(StatusSection::ALL);
@@ -154,6 +160,8 @@ impl Args {
         summary.fencing.retain(|fencing| is_shown(fencing.node.as_str()));
         summary.failures.retain(|it| is_shown(it.resource.base_name()) || is_shown(it.node.as_str()));
         summary.risks.retain(|risk| risk.subject.split(' ').any(is_shown));
+        let names = shown.join(" ");
+        summary.problems.retain(|it| it.concerns(&names) || it.kind == api::problem::ProblemKind::NoQuorum);
         summary.overrides.retain(|set| set.what.split(' ').take(1).chain(set.undo.split(' ')).any(is_shown));
         Ok(is_up)
     }
@@ -173,7 +181,7 @@ mod tests {
         let mut summary: Summary = serde_json::from_str(example).expect("a summary");
         let owned = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect();
         let (names, state) = (owned(names), owned(states));
-        let args = Args { names, state, section: Vec::new(), watch: false, json: false };
+        let args = Args { names, state, section: Vec::new(), full: false, watch: false, json: false };
         let is_up = args.select(&mut summary).expect("known names");
         let nodes = summary.nodes.iter().map(|node| node.name.as_str());
         let all: Vec<&str> = nodes.chain(summary.resources.iter().map(|it| it.name.as_str())).collect();
@@ -186,7 +194,7 @@ mod tests {
         for (status, down) in [(fencing_fails(), 3), (no_quorum(), 0)] {
             let mut summary: Summary = serde_json::from_value(status).expect("a summary");
             let state = vec!["down".to_owned()];
-            let args = Args { names: Vec::new(), state, section: Vec::new(), watch: false, json: false };
+            let args = Args { names: Vec::new(), state, section: Vec::new(), full: false, watch: false, json: false };
             args.select(&mut summary).expect("no names");
             assert_eq!(summary.resources.len(), down);
         }
@@ -199,7 +207,7 @@ mod tests {
         (db.promoted, db.lacks_promoted) = (Vec::new(), true);
         db.instances.iter_mut().for_each(|it| it.promoted = false);
         let names = vec![db.name.to_string()];
-        let args = Args { names, state: Vec::new(), section: Vec::new(), watch: false, json: false };
+        let args = Args { names, state: Vec::new(), section: Vec::new(), full: false, watch: false, json: false };
         assert!(!args.select(&mut summary).expect("a known name"));
         let clock = Clock::system().at(statuses::NOW);
         let text = format_status(&summary, &[StatusSection::Resources], &clock, client::Paint(false));

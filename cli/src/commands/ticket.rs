@@ -5,7 +5,7 @@ use super::question::Subject;
 use super::run_options::RunOptions;
 use super::settle::ExpectedResult;
 use api::control::ControlRequest;
-use api::risk::RiskKind;
+use api::problem::ProblemKind;
 use api::summary::{ResourceCondition, Summary};
 use api::{OverrideEdit, TicketEdit};
 use client::{Failure, running_situation};
@@ -93,9 +93,9 @@ fn dependents(situation: &Situation, ticket: &str) -> BTreeSet<String> {
 /// Describes the resources that may still use a ticket, for example in maintenance mode or after a failed stop.
 pub(super) fn remaining_users(situation: &Situation, summary: &Summary, ticket: &str) -> BTreeSet<String> {
     // The constraints of deleted resources are no longer known.
-    let removed = summary.risks.iter().filter(|it| it.kind == RiskKind::Removed);
+    let removed = summary.risks.iter().filter(|it| it.kind == ProblemKind::Removed);
     let mut users = BTreeSet::from_iter(removed.map(|it| format!("it may need the ticket: {}", it.text)));
-    let unverified = summary.risks.iter().filter(|it| it.kind == RiskKind::Ticket && it.subject == ticket);
+    let unverified = summary.risks.iter().filter(|it| it.kind == ProblemKind::Ticket && it.subject == ticket);
     users.extend(unverified.map(|it| it.text.clone()));
     let facts = scheduler::facts::read(situation);
     let in_maintenance = facts.nodes.iter().find(|it| it.maintenance);

@@ -501,10 +501,10 @@ pub(crate) static ALERT: Section = Section {
         .also_tried(&["recipient", "to"]),
         Opt::new(
             "on",
-            ValueKind::Texts { max: 4 },
-            OptionDefault::Unset("`[\"node\", \"fencing\", \"resource\"]`"),
-            "Events that trigger the alert. `\"attribute\"` is also possible: changes of node attributes, which can be \
-             frequent.",
+            ValueKind::Texts { max: 5 },
+            OptionDefault::Unset("`[\"problem\"]`; for the agents that come with Pacemaker, its three kinds"),
+            "Reasons for a call: `\"problem\"` for the beginning and the end of each problem, and `\"node\"`, \
+             `\"fencing\"`, `\"resource\"` or `\"attribute\"` for each single event of that kind.",
         )
         .peer("select")
         .also_tried(&["events", "kinds"]),

@@ -8,8 +8,8 @@ use crate::report::Report;
 use crate::secret_source::SecretSource;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Kinds of events that trigger an alert by default. Attributes change too often.
-const DEFAULT_KINDS: [AlertKind; 4] = [AlertKind::Node, AlertKind::Fencing, AlertKind::Resource, AlertKind::Risk];
+/// Agents that come with Pacemaker. They know only its kinds of events.
+const PACEMAKER_AGENTS: [&str; 3] = ["/alert_file.sh", "/alert_smtp.sh", "/alert_snmp.sh"];
 
 pub(super) fn read(file: &Fields<'_>, report: &mut Report<'_>) -> BTreeMap<AlertId, Alert> {
     let mut alerts = BTreeMap::new();
@@ -64,7 +64,10 @@ fn check_urls(fields: &Fields<'_>, report: &mut Report<'_>) {
 fn read_kinds(fields: &Fields<'_>, report: &mut Report<'_>) -> BTreeSet<AlertKind> {
     if !fields.has("on") {
         let attributes = fields.has("attributes").then_some(AlertKind::Attribute);
-        return DEFAULT_KINDS.into_iter().chain(attributes).collect();
+        let is_pacemakers =
+            fields.text("run").is_some_and(|run| PACEMAKER_AGENTS.iter().any(|it| run.value.contains(it)));
+        let kinds = if is_pacemakers { &AlertKind::OF_PACEMAKER[..] } else { &[AlertKind::Problem] };
+        return kinds.iter().copied().chain(attributes).collect();
     }
     let mut kinds = BTreeSet::new();
     for word in fields.texts("on") {

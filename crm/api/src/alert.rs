@@ -1,7 +1,9 @@
 //! Builds the invocations that run alert agents, with the event in Pacemaker's `CRM_alert_*` environment variables.
 
+use crate::problem::{Handling, ProblemKind, Severity};
 use config::{Alert, AlertProgram, SecretSource, WEBHOOK_COMMAND, secrets_in_line, url_secret};
 use resource_agents::{Invocation, InvocationResult, reason_of, redact_env, redact_values};
+use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
 /// Pacemaker version that alert agents receive in `CRM_alert_version`. Some of them check it.
@@ -12,6 +14,47 @@ pub const RETRY_VARIABLE: &str = "PACELINE_RETRY_MS";
 
 /// Event data: names without the prefix `CRM_alert_`, and values.
 pub type Variables = Vec<(&'static str, String)>;
+
+/// Problem of which a recipient has got a message, and not yet the one about its end.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct OpenAlert {
+    /// Checksum of the alert's name and the recipient.
+    pub recipient: u32,
+    /// Key of the problem.
+    pub key: String,
+    /// Kind of the problem.
+    pub kind: ProblemKind,
+    /// Subject of the problem.
+    pub subject: String,
+    /// Highest severity in a message.
+    pub severity: Severity,
+    /// Most urgent handling in a message.
+    pub handling: Handling,
+    /// Beginning of the problem, milliseconds since 1970.
+    pub since_ms: u64,
+}
+
+impl OpenAlert {
+    /// Returns the data of a message in the cluster with this name. `state` is "open" or "resolved".
+    #[must_use]
+    pub fn variables(&self, cluster: &str, state: &str, text: String) -> Variables {
+        vec![
+            ("cluster", cluster.to_owned()),
+            ("desc", text),
+            ("key", format!("{cluster}/{}", self.key)),
+            ("problem", self.kind.as_str().to_owned()),
+            ("severity", self.severity.as_str().to_owned()),
+            ("state", state.to_owned()),
+            ("subject", self.subject.clone()),
+        ]
+    }
+}
+
+/// Adds, replaces or removes an open alert.
+pub fn record_alert(open: &mut Vec<OpenAlert>, alert: &OpenAlert, is_open: bool) {
+    open.retain(|it| (it.recipient, &it.key) != (alert.recipient, &alert.key));
+    open.extend(is_open.then(|| alert.clone()));
+}
 
 /// Builds the invocation that calls an alert program for one recipient. `directories` are searched for `paceline`,
 /// which sends webhooks.

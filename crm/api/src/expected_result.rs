@@ -2,7 +2,7 @@
 
 use crate::health::{describe_shortage, has_unconfirmed_stop};
 use crate::join_names;
-use crate::risk::RiskKind;
+use crate::problem::ProblemKind;
 use crate::summary::{FailureSummary, NodeCondition, ResourceSummary, Summary};
 use config::{NodeId, ResourceId};
 use std::collections::BTreeSet;
@@ -54,10 +54,10 @@ impl ExpectedResult {
         all.extend(self.unfinished_roll_outs(before, after));
         // An unmanaged service is meant to outlast its resource.
         let managed = before.resources.iter().filter(|it| it.managed);
-        let left = after.risks.iter().filter(|it| it.kind == RiskKind::Removed);
+        let left = after.risks.iter().filter(|it| it.kind == ProblemKind::Removed);
         let left = left
             .filter(|risk| managed.clone().any(|it| risk.subject.split([' ', ':']).next() == Some(it.name.as_str())));
-        all.extend(left.map(|it| it.text.clone()));
+        all.extend(left.map(ToString::to_string));
         let has_all_nodes =
             after.nodes.iter().all(|it| matches!(it.state, NodeCondition::Online | NodeCondition::VoteOnly));
         for resource in after.resources.iter().filter(|it| self.is_about(it)) {
@@ -67,7 +67,7 @@ impl ExpectedResult {
                 self.missing_instances(old, resource, has_all_nodes).or_else(|| self.wrong_place(old, resource));
             let remote = after.nodes.iter().filter(|it| it.is_remote && resource.nodes.contains(&it.name));
             let mut unreachable = remote.filter(|node| {
-                after.risks.iter().any(|it| it.kind == RiskKind::Link && it.subject == node.name.as_str())
+                after.risks.iter().any(|it| it.kind == ProblemKind::Link && it.subject == node.name.as_str())
             });
             let unknown = unreachable.next().filter(|_| self.requires(resource));
             let wrong =
@@ -143,9 +143,9 @@ impl ExpectedResult {
                 after.resources.iter().filter(|it| it.clone.as_ref().is_some_and(|it| it.as_str() == clone));
             parts.any(|it| self.requires(it) && !it.disabled && !it.intended)
         };
-        let failed = after.risks.iter().filter(|it| it.kind == RiskKind::RollOut);
+        let failed = after.risks.iter().filter(|it| it.kind == ProblemKind::RollOut);
         let failed =
-            failed.filter(|it| !before.risks.contains(it) || is_required(&it.subject)).map(|it| it.text.clone());
+            failed.filter(|it| !before.risks.contains(it) || is_required(&it.subject)).map(ToString::to_string);
         let waiting = after.roll_outs.iter().filter(|it| it.failure.is_none() && is_required(it.clone.as_str()));
         failed
             .chain(
@@ -173,7 +173,8 @@ impl ExpectedResult {
         }
         let text = describe_shortage(now).filter(|_| !may_stop)?;
         let is_wrong = if now.is_serving() {
-            !may_shrink && old.is_none_or(|old| now.missing() > old.missing()) || self.requires(now) && has_all_nodes
+            !may_shrink && old.map_or(has_all_nodes || !matches!(self, Self::Well), |old| now.missing() > old.missing())
+                || self.requires(now) && has_all_nodes
         } else {
             self.requires(now) || old.is_none_or(|old| old.is_serving() || old.missing() == 0)
         };
@@ -273,6 +274,9 @@ mod tests {
             last: "start failed: bad configuration".to_owned(),
             wall_ms: u64::from(failed),
             is_over: false,
+            is_lasting: false,
+            is_crash_loop: false,
+            is_retried: false,
             log: Vec::new(),
             log_command: None,
         };
@@ -296,6 +300,7 @@ mod tests {
             protections: Vec::new(),
             failures: if failed > 0 { vec![failure] } else { Vec::new() },
             risks: Vec::new(),
+            problems: Vec::new(),
         }
     }
 

@@ -7,10 +7,12 @@
 pub mod missed;
 
 use crate::event::{Event, EventKind, IncidentId, ServiceChange, rename_keys};
+use crate::text::{format_long_span, list_services};
 use config::{NodeId, ResourceId};
 use resource_agents::Outcome;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
 
 /// Maximum time between the first signs of a loss and the agreement on it, in milliseconds.
 const FIRST_SIGNS_MS: u64 = 60_000;
@@ -75,6 +77,31 @@ impl Incident {
             };
             earlier.outages.iter().filter(is_open).map(|it| (earlier.id, it))
         })
+    }
+
+    /// Describes the outages, as a sentence without its full stop. Those of one service are added up.
+    #[must_use]
+    pub fn describe_outages(&self) -> String {
+        let mut names = Vec::new();
+        for it in
+            self.outages.iter().filter(|it| it.down_ms.is_none() || self.outages.iter().all(|it| it.down_ms.is_some()))
+        {
+            names.extend((!names.contains(&&it.service)).then_some(&it.service));
+        }
+        let total =
+            |name: &&ResourceId| self.outages.iter().filter(|it| it.service == **name).map(|it| it.down_ms).sum();
+        let span = |ms: Option<u64>| ms.map(|ms| format_long_span(Duration::from_millis(ms)));
+        let (list, is_one) = (list_services(&names), names.len() == 1);
+        let times = if self.outages.len() > names.len() { " in total" } else { "" };
+        match names.iter().map(total).max().map(span) {
+            None if self.possible_outages().next().is_none() && self.shortages.is_empty() => {
+                "No outage began in this incident".to_owned()
+            }
+            None => "No outage was measured".to_owned(),
+            Some(None) => format!("{list} {} still down", if is_one { "is" } else { "are" }),
+            Some(Some(span)) if is_one => format!("{list} was down for {span}{times}"),
+            Some(Some(span)) => format!("{list} were down for up to {span}{times}"),
+        }
     }
 
     /// Returns the longest outage. One that has not ended counts as the longest.

@@ -1,6 +1,6 @@
 //! Interface between the daemon and its clients: requests and replies ([`control`]), and the data in them.
 //!
-//! [`summary`], [`event`], [`incident`] and [`risk`] are what operators see. The other types are also parts of the CIB.
+//! [`summary`], [`event`], [`incident`] and [`problem`] are for operators. The other types are also in the CIB.
 
 pub mod alert;
 mod attribute;
@@ -19,6 +19,7 @@ mod job;
 pub mod outages;
 mod outdated_copy;
 mod override_edit;
+pub mod problem;
 pub mod query;
 mod readiness;
 mod reboot;
@@ -46,4 +47,6 @@ pub use refused_change::RefusedChange;
 pub use resource_list::ResourceList;
 pub use revision::{ConfigBase, Revision, text_checksum};
 pub use secret::SecretReport;
-pub use text::{format_count, join_names};
+pub use text::{
+    capitalize, format_count, format_long_span, format_span, join_names, join_some, list_services, sentence,
+};

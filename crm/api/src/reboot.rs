@@ -1,7 +1,8 @@
 //! State of the reboots of hosts: the node that has its turn, and those that wait.
 
 use crate::Author;
-use crate::risk::{Risk, RiskKind};
+use crate::problem::ProblemKind;
+use crate::risk::Risk;
 use config::{JobId, NodeId, ResourceId, mask_line};
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
@@ -193,17 +194,15 @@ impl Reboots {
 
     /// Returns the risk that reboots have stopped, or that one takes long.
     pub fn risk(&self, wall_ms: u64) -> Option<Risk> {
-        let remedy = match &self.problem {
-            Some(_) => "To continue: paceline cluster reboot --continue; to end this",
+        let (text, advice, option) = match &self.problem {
+            Some(_) => (self.to_string(), "Correct the cause, then (or use --cancel)", "--continue"),
             None if self.turn.as_ref().is_some_and(|turn| turn.is_long(wall_ms)) => {
-                "This takes more than an hour, and no other node can reboot meanwhile. To end this"
+                let text = format!("{self}. This takes more than an hour, and no other node can reboot meanwhile");
+                (text, "To end this", "--cancel")
             }
             None => return None,
         };
-        Some(
-            Risk::new(RiskKind::Reboot, "", format!("{self}. {remedy}"))
-                .with_remedy("paceline cluster reboot --cancel"),
-        )
+        Some(Risk::new(ProblemKind::Reboot, "", text).with_remedy(advice, format!("paceline cluster reboot {option}")))
     }
 }
 

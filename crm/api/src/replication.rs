@@ -12,6 +12,9 @@ pub const REPLICATION: &str = "replication:";
 /// Prefix of the temporary node attribute of a primary with its [`Lags`]. Its changes cause no events.
 pub const REPLICATION_LAG: &str = "replication-lag:";
 
+/// Prefix of the node attribute with which an operator forces the promotion of an instance.
+pub const FORCE_PROMOTION: &str = "force-promotion:";
+
 /// Bytes of the primary's log that each connected standby has not applied yet.
 pub type Lags = BTreeMap<NodeId, u64>;
 
@@ -26,6 +29,10 @@ pub struct Replication {
     /// Lasting problem, as the rest of a sentence after "RESOURCE on NODE". It is also a risk.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problem: Option<String>,
+    /// Data that a forced promotion would lose, such as "all writes after 0/501B2C8". It is set only if no instance
+    /// could be promoted for a long time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forcing_loses: Option<String>,
 }
 
 /// Role or present work of an instance of a replicated service.

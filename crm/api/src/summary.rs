@@ -7,8 +7,9 @@ pub use condition::{ClusterActivity, NodeCondition, ResourceCondition};
 pub use instance::{InstanceCount, InstanceSummary, TargetPlace};
 
 use crate::event::IncidentId;
+use crate::problem::Problem;
 use crate::risk::Risk;
-use crate::{JobRun, Reboots, Revision, join_names};
+use crate::{JobRun, Reboots, Revision};
 use config::{DeviceId, JobId, NodeId, ResourceId, Schedule};
 use membership::{Incarnation, Quorum};
 use resource_agents::LogLine;
@@ -61,6 +62,9 @@ pub struct Summary {
     pub failures: Vec<FailureSummary>,
     /// Conditions that cost a service with the next failure or change, such as disabled fencing.
     pub risks: Vec<Risk>,
+    /// Problems, one for each cause, the worst first. They follow from the other fields.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub problems: Vec<Problem>,
 }
 
 /// Status of a node.
@@ -85,6 +89,9 @@ pub struct NodeSummary {
     /// Time at which an offline node was fenced or confirmed as off, milliseconds since 1970.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fenced_ms: Option<u64>,
+    /// `true` if the node is only missing because an operator restarts its daemon. Its services continue to run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_restarting: bool,
     /// Explanation of a state that no operator requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
@@ -291,6 +298,15 @@ pub struct FailureSummary {
     /// `true` if the failures have no more effect: the last one is a minute old, and the resource may run on the node.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_over: bool,
+    /// `true` if the failures keep the resource from its node, or from being recovered.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_lasting: bool,
+    /// `true` if a failed start is repeated after a pause, even if it has failed on all nodes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_retried: bool,
+    /// `true` if the last three failures have each come soon after a start.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_crash_loop: bool,
     /// Last lines of output of the agent or service at the last failure.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub log: Vec<LogLine>,
@@ -300,6 +316,16 @@ pub struct FailureSummary {
 }
 
 impl Summary {
+    /// Like [`crate::sentence`], but the name of a node or resource at the start keeps its case.
+    #[must_use]
+    pub fn sentence(&self, text: &str) -> String {
+        let word = text.split([' ', ':', ',']).next().unwrap_or_default();
+        let is_name = self.nodes.iter().any(|it| it.name.as_str() == word)
+            || word.parse().is_ok_and(|name| self.resources.iter().any(|it| it.has_name(&name)))
+            || !word.chars().all(|it| it.is_ascii_alphabetic());
+        if is_name { word.to_owned() + &crate::sentence(&text[word.len()..]) } else { crate::sentence(text) }
+    }
+
     /// Returns the failures that an earlier status does not have.
     pub fn failures_since<'s>(&'s self, before: &'s Summary) -> impl Iterator<Item = &'s FailureSummary> {
         self.failures.iter().filter(|now| {
@@ -319,38 +345,6 @@ impl std::fmt::Display for FailureSummary {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{} failed on {}: {}", self.resource, self.node, self.last)
     }
-}
-
-/// Returns a warning if there is no quorum.
-#[must_use]
-pub fn quorum_warning(quorum: &Quorum) -> Option<String> {
-    let text = if let Some(opponent) = &quorum.opponent {
-        format!(
-            "no quorum until {opponent} returns or is fenced: services continue to run, but nothing is started. If it is off: paceline fencing confirm {opponent}"
-        )
-    } else if !quorum.blank.is_empty() && quorum.votes == 0 {
-        let names = join_names(&quorum.blank);
-        format!(
-            "no quorum: the state of the cluster is missing on {names}. A new cluster waits for all its nodes. \
-             Otherwise start a node that has the state. If none has: paceline cluster restore FILE; or, to continue with \
-             the file of `paceline config show`: paceline quorum force"
-        )
-    } else if quorum.awaited.is_empty() {
-        let Quorum { votes, expected, needed, .. } = quorum;
-        let text = format!("no quorum ({votes} of {expected} votes, {needed} needed): nothing is started");
-        if quorum.blank.is_empty() {
-            text
-        } else {
-            format!(
-                "{text}. The state of the cluster is missing on {}, and a node without it has no vote. Start the other \
-                 nodes. If they are lost or were removed: paceline quorum force",
-                join_names(&quorum.blank)
-            )
-        }
-    } else {
-        format!("no quorum: waiting for {} to join (`wait-for-all`)", join_names(&quorum.awaited))
-    };
-    (!quorum.quorate).then_some(text)
 }
 
 /// Returns the default of `managed`, for summaries without that field.
@@ -374,12 +368,12 @@ mod tests {
     #[test]
     fn words_of_a_later_release_can_be_read() {
         use crate::event::EventKind;
-        use crate::risk::RiskKind;
+        use crate::problem::ProblemKind;
         fn read<T: serde::de::DeserializeOwned>() -> T {
             serde_json::from_str("\"a-new-word\"").expect("unknown words are allowed")
         }
         assert_eq!((read(), read()), (NodeCondition::Unknown, ResourceCondition::Unknown));
-        assert_eq!((read(), read()), (EventKind::Other, RiskKind::Other));
+        assert_eq!((read(), read()), (EventKind::Other, ProblemKind::Other));
     }
 
     #[test]

@@ -425,6 +425,13 @@ impl Cib {
                 self.status.nodes.get_mut(node).into_iter().for_each(|it| it.awaited_restarts.clone_from(targets));
                 Ok(None)
             }
+            CibChange::Alerted { alert, is_open } => {
+                if context.quorate {
+                    api::alert::record_alert(&mut self.durable.alerts, alert, *is_open);
+                    self.create_version(context);
+                }
+                Ok(None)
+            }
             CibChange::Checked { check, wall_ms } => {
                 self.fencing_mut().record_device_check(check, *wall_ms);
                 Ok(None)

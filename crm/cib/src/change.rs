@@ -257,6 +257,13 @@ pub enum CibChange {
     Secret(SecretId, Option<SecretValue>),
     /// Reports what rules and missing tickets make unmanaged. Sent by the DC.
     Unmanaged(crate::UnmanagedByRules),
+    /// Records that a recipient has got a message about a problem. Durable, but no client waits for it.
+    Alerted {
+        /// Recipient and problem.
+        alert: api::alert::OpenAlert,
+        /// `false` if the message was about the end of the problem.
+        is_open: bool,
+    },
 }
 
 /// News of a fence device, other than checks and attempts to fence a node.
@@ -367,6 +374,7 @@ impl CibChange {
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }
             | CibChange::AwaitRestarts { .. }
+            | CibChange::Alerted { .. }
             | CibChange::Checked { .. }
             | CibChange::Remote { .. } => None,
         }

@@ -230,6 +230,7 @@ impl Cib {
                 | CibChange::Armed { .. }
                 | CibChange::Risks { .. }
                 | CibChange::AwaitRestarts { .. }
+                | CibChange::Alerted { .. }
                 | CibChange::Checked { .. }
                 | CibChange::Remote { .. },
                 _,

@@ -14,7 +14,8 @@
 use crate::apply::{ChangeNews, ViewContext, require_quorum};
 use crate::{Activity, Cib, Cluster, Jobs, NodeState};
 use api::control::Refusal;
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use api::{Author, JobEnd, JobRun, RefusedChange};
 use config::{Job, JobId, NodeId, OperationName, ResourceId, Schedule};
 use jiff::Timestamp;
@@ -316,11 +317,13 @@ impl<'c> Jobs<'c> {
             let state = self.jobs.get(name)?;
             if let Some(due) = state.last_due_ms.filter(|due| *due > wall_ms.saturating_add(MAX_CLOCK_ERROR_MS)) {
                 let text = format!(
-                    "job {name} does not run until after {}, because its last run was scheduled for that time. Check \
-                     the clocks of all nodes. If they are right now",
+                    "job {name} does not run until after {}, because its last run was scheduled for that time",
                     format_minute(due)
                 );
-                return Some(Risk::new(RiskKind::Job, name, text).with_remedy(format!("paceline job reset {name}")));
+                return Some(Risk::new(ProblemKind::Job, name, text).with_remedy(
+                    "Check the clocks of all nodes. If they are right now",
+                    format!("paceline job reset {name}"),
+                ));
             }
             let last = state.runs.last();
             let late = self.next_job_time(job).filter(|due| due + LATE_MS <= wall_ms);
@@ -328,15 +331,15 @@ impl<'c> Jobs<'c> {
                 let why =
                     self.new_run(job, wall_ms, &unmanaged()).err().map(|why| format!(": {why}")).unwrap_or_default();
                 let text = format!("job {name} has not run at {}{why}. It runs as soon as it can", format_minute(due));
-                return Some(Risk::new(RiskKind::Job, name, text));
+                return Some(Risk::new(ProblemKind::Job, name, text));
             }
             let run = last?;
             let failure = run.end.as_ref()?.failure.as_ref()?;
-            let text = format!(
-                "job {name} failed on {}: {failure}. To see its output: paceline job status {name}; to run it again",
-                run.node
-            );
-            Some(Risk::new(RiskKind::Job, name, text).with_remedy(format!("paceline job run {name}")))
+            let text = format!("job {name} failed on {}: {failure}", run.node);
+            Some(
+                Risk::new(ProblemKind::Job, name, text)
+                    .with_remedy("To see its output", format!("paceline job status {name}")),
+            )
         };
         self.cluster.config.jobs.values().filter_map(describe).collect()
     }

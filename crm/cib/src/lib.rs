@@ -169,6 +169,9 @@ pub struct Durable {
     /// Roll-outs that are in progress or paused, or were rolled back.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub roll_outs: RollOuts,
+    /// Problems of which recipients have got a message, and not yet the one about their end.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub alerts: Vec<api::alert::OpenAlert>,
     /// Tickets that a cold start or forced quorum has removed, until an operator grants or revokes them.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub lost_tickets: BTreeSet<String>,
@@ -205,6 +208,7 @@ impl Durable {
             failed_calls: Vec::new(),
             guarded: BTreeSet::new(),
             last_incident: 0,
+            alerts: Vec::new(),
             removed: Vec::new(),
             new_resources: BTreeSet::new(),
             roll_outs: BTreeMap::new(),

@@ -14,7 +14,8 @@
 use crate::apply::{ChangeNews, ViewContext, require_quorum};
 use crate::{Cib, Nodes, Votes};
 use api::control::Refusal;
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use api::{RebootStage, RebootTurn, Reboots, RefusedChange};
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
@@ -34,7 +35,7 @@ impl Nodes {
     /// message.
     pub fn check_disks(&self, refusal: &str) -> Result<(), RefusedChange> {
         let mut risks = self.online().flat_map(|(node, it)| it.risks.iter().filter(|it| it.subject == node.as_str()));
-        let Some(risk) = risks.find(|it| it.kind == RiskKind::Disk) else { return Ok(()) };
+        let Some(risk) = risks.find(|it| it.kind == ProblemKind::Disk) else { return Ok(()) };
         Err(RefusedChange::new(
             Refusal::Unavailable,
             format!("{refusal}: {}", risk.text),
@@ -45,7 +46,7 @@ impl Nodes {
     /// Returns `true` if all members reach the arbiter, or if there is none.
     pub fn reaches_arbiter(&self) -> bool {
         let online = self.iter().filter(|(node, _)| self.online_incarnation(node).is_some());
-        !online.flat_map(|(_, status)| &status.risks).any(|risk| risk.kind == RiskKind::Arbiter)
+        !online.flat_map(|(_, status)| &status.risks).any(|risk| risk.kind == ProblemKind::Arbiter)
     }
 }
 

@@ -12,8 +12,9 @@
 
 use crate::{ChangeNews, Cib, Definitions, Generation, ViewContext};
 use api::control::Refusal;
-use api::risk::{Risk, RiskKind};
-use api::{RefusedChange, join_names};
+use api::problem::ProblemKind;
+use api::risk::Risk;
+use api::{RefusedChange, Revision, join_names};
 use config::written::ResourceKind;
 use config::{Config, JobId, NodeId, Renames, ResourceId};
 use scheduler::situation::{InstanceId, RollOutProgress, ServiceDefinition};
@@ -32,6 +33,9 @@ pub type RollOuts = BTreeMap<ResourceId, RollOut>;
 pub struct RollOut {
     /// Last definitions with which all instances ran, of the primitives that have another one now.
     pub old: BTreeMap<ResourceId, ServiceDefinition>,
+    /// Last cluster file that had these definitions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub old_revision: Option<Revision>,
     /// Instances that have had their turn, or restart now.
     pub updated: BTreeSet<InstanceId>,
     /// Instances whose turn it is.
@@ -185,7 +189,7 @@ impl RollOut {
     /// Returns the state for another attempt. Instances that have left the old definition do not return to it.
     fn resumed(self) -> RollOut {
         if self.rolled_back.is_some() || self.updated.is_empty() {
-            return RollOut { old: self.old, ..RollOut::default() };
+            return RollOut { old: self.old, old_revision: self.old_revision, ..RollOut::default() };
         }
         RollOut { paused: None, turn: BTreeSet::new(), ..self.with_stage(RollOutStage::Restarting) }
     }
@@ -217,8 +221,13 @@ impl RollOut {
             ),
             (paused, _) => paused.as_ref().map(|_| self.describe(clone))?,
         };
-        let text = format!("{state}. Correct the cluster file, or try it again");
-        Some(Risk::new(RiskKind::RollOut, clone, text).with_remedy(format!("paceline resource cleanup {clone}")))
+        let risk = Risk::new(ProblemKind::RollOut, clone, state);
+        Some(match self.old_revision {
+            Some(old) => {
+                risk.with_remedy("Correct the cluster file, or go back", format!("paceline config restore {old}"))
+            }
+            None => risk.with_remedy("Correct the cause, then", format!("paceline resource cleanup {clone}")),
+        })
     }
 }
 
@@ -260,7 +269,11 @@ pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) ->
             // The definition of a single service may not allow several instances.
             (differs && clone_of(now, former_name(renames, name)).is_some()).then(|| (name.clone(), old))
         });
+        // The CIB already has the revision of the next file.
+        let active = Revision(cib.durable.revision.0 - 1);
+        let old_revision = roll_out.old_revision.filter(|_| !roll_out.old.is_empty()).unwrap_or(active);
         roll_out.old = old.collect();
+        roll_out.old_revision = (!roll_out.old.is_empty()).then_some(old_revision);
         let rename = |(name, node): (ResourceId, NodeId)| (renames.get(&name).cloned().unwrap_or(name), node);
         roll_out.bans = roll_out.bans.into_iter().map(rename).collect();
         let resumes = is_changed || roll_out.rolled_back.is_some() && roll_out.old.is_empty();

@@ -2,7 +2,8 @@
 
 use crate::Cib;
 use api::control::Refusal;
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use api::{RefusedChange, TicketEdit};
 use config::Ticket;
 
@@ -58,11 +59,12 @@ impl Cib {
     pub fn ticket_risks(&self) -> impl Iterator<Item = Risk> {
         let is_used = |ticket: &&String| self.config.written.constraints.tickets.iter().any(|it| it.ticket == **ticket);
         self.durable.lost_tickets.iter().filter(is_used).map(|ticket| {
-            let text = format!(
-                "this site has lost ticket {ticket}, because all nodes may have been off or quorum was forced. If \
-                 another site has it now, revoke it here. Only if no other site has it"
-            );
-            Risk::new(RiskKind::Ticket, ticket, text).with_remedy(format!("paceline ticket grant {ticket}"))
+            let text =
+                format!("this site has lost ticket {ticket}, because all nodes may have been off or quorum was forced");
+            let advice = "If another site has it now, revoke it here. Only if no other site has it";
+            Risk::new(ProblemKind::Ticket, ticket, text)
+                .with_remedy(advice, format!("paceline ticket grant {ticket}"))
+                .losing_data()
         })
     }
 }

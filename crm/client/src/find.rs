@@ -10,6 +10,10 @@ use crate::{Client, NOT_RUNNING};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
+/// Hint on a host that was never set up.
+const NO_CLUSTER: &str = "this host is in no cluster; to create one: paceline cluster init NAME; to join one: paceline \
+                          cluster join; to try a test cluster: paceline sandbox up";
+
 /// Socket of an installed daemon.
 const DEFAULT_SOCKET: &str = "/run/paceline/control.sock";
 /// Environment variable with the path of another socket.
@@ -103,11 +107,8 @@ impl DaemonOptions {
         let is_selected = path_variable(DIRECTORY_VARIABLE).is_some();
         let uses_sandbox = if usual.exists() { is_selected } else { sandbox.exists() };
         if !uses_sandbox {
-            return Client::connect(
-                usual,
-                "check the daemon: systemctl status pacelined; to use another socket: --socket PATH; to try a test \
-                 cluster: paceline sandbox up",
-            );
+            let is_new = Path::new("/etc/paceline/local.toml").try_exists().is_ok_and(|exists| !exists);
+            return Client::connect(usual, if is_new { NO_CLUSTER } else { NOT_RUNNING });
         }
         let description = sandbox.description()?;
         for seat in &description.seats {

@@ -116,7 +116,8 @@ impl Obstacle {
     /// its own message.
     #[must_use]
     pub fn short_line(&self, listed: &[&str]) -> String {
-        let known = self.behind.as_deref().is_some_and(|behind| listed.contains(&behind));
+        let next = self.each.first().and_then(|line| Some(line.split_once(": ")?.0));
+        let known = self.behind.as_deref().into_iter().chain(next).any(|name| listed.contains(&name));
         if known { self.because.clone() } else { self.line() }
     }
 

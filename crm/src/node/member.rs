@@ -326,6 +326,7 @@ pub(crate) fn summary_context(member: &Member, now: Moment, left: WorkLeft) -> S
         is_cold_start: member.introduction_wait_end(now).is_some(),
         behind: member.pacing.members_behind(),
         awaited: member.controller.awaited_members(),
+        restarting: Vec::new(),
         wall_ms: now.wall_ms,
     }
 }

@@ -3,7 +3,7 @@
 use super::client::{changes, dry_run, host_check, queries};
 use super::member::clients;
 use super::plan_cache::request_reasons;
-use super::scheduler_request::{PlanNumber, RequestSubject};
+use super::scheduler_request::{PlanNumber, RequestSubject, Requester};
 use super::shutdown::reboot;
 use super::{Effect, Node};
 use crate::host_check::CheckedFile;
@@ -166,15 +166,29 @@ impl Node {
         }
     }
 
+    /// Requests the problems for the alerts. Another thread derives them.
+    pub(crate) fn request_problems(&mut self, now: Moment) {
+        if !self.member.questions.is_open(Requester::Alerts) {
+            let planned = self.dc_state.as_ref().and_then(|it| it.planned.clone());
+            let subject =
+                RequestSubject::Problems(Box::new(SummarySource { schedule: planned, ..self.summary_source(now) }));
+            self.member.ask_scheduler(now, Requester::Alerts, subject).ok();
+        }
+    }
+
     fn summarize(&mut self, now: Moment, client: ClientId) {
         self.member.effects.push(Effect::Summarize(client, Box::new(self.summary_source(now))));
     }
 
     pub(super) fn summary_source(&self, now: Moment) -> SummarySource {
         SummarySource {
-            context: super::member::summary_context(&self.member, now, self.member.work_left()),
+            context: crate::summary::SummaryContext {
+                restarting: self.returns.planned_restarts().cloned().collect(),
+                ..super::member::summary_context(&self.member, now, self.member.work_left())
+            },
             own_risks: self.own_risks(),
             outages: self.announcer.serving.open_outages(now),
+            began_ms: self.risks.began_ms.clone(),
             cib: self.cib().clone(),
             schedule: self.plans.schedule().filter(|_| self.is_synced()).cloned(),
         }

@@ -37,6 +37,8 @@ pub(crate) enum Requester {
     Moves,
     /// The DC, which reboots the next node.
     Reboots,
+    /// The DC, which sends alerts about problems.
+    Alerts,
 }
 
 /// Open requests to the scheduler.
@@ -55,7 +57,8 @@ impl OpenRequests {
 
     pub(crate) fn add(&mut self, requester: Requester, request: &SchedulerRequest) {
         self.last = request.number;
-        self.plans += u64::from(!matches!(request.about, RequestSubject::Reasons(Some(_))));
+        self.plans +=
+            u64::from(!matches!(request.about, RequestSubject::Reasons(Some(_)) | RequestSubject::Problems(_)));
         self.open.insert(request.number, requester);
     }
 
@@ -80,6 +83,11 @@ impl OpenRequests {
         self.open.retain(|_, requester| *requester != Requester::Client(client));
     }
 
+    /// Returns `true` if a requester waits for a result.
+    pub(crate) fn is_open(&self, requester: Requester) -> bool {
+        self.open.values().any(|it| *it == requester)
+    }
+
     /// Returns `true` if a plan for the summary is being made.
     pub(crate) fn has_summary_request(&self) -> bool {
         self.open.values().any(|requester| matches!(requester, Requester::People(_)))
@@ -94,6 +102,9 @@ pub(crate) enum RequestSubject {
     /// Plan with the reasons why resources run nowhere. If the DC's plan is given, only the reasons are added.
     #[serde(skip)]
     Reasons(Option<Arc<Schedule>>),
+    /// Problems in this state. Its schedule has no reasons yet.
+    #[serde(skip)]
+    Problems(Box<crate::summary::SummarySource>),
     /// Consequences of applying this cluster file.
     File(String),
     /// Consequences of this command.
@@ -131,6 +142,9 @@ pub(crate) enum ResultContent {
     /// Schedule, or the reason why there is no safe one.
     #[serde(skip)]
     Schedule(Result<Schedule, RefusedChange>),
+    /// Problems, and the time after which they can change without any event.
+    #[serde(skip)]
+    Problems((Vec<api::problem::Problem>, Option<std::time::Duration>)),
     /// Response to a client.
     Response(ControlResponse),
     /// Change that a client requested, or the reason for refusing it.
@@ -252,6 +266,10 @@ impl SchedulerRequest {
             RequestSubject::Reasons(None) => ResultContent::Schedule(schedule_with_reasons(&situation)),
             RequestSubject::Reasons(Some(schedule)) => {
                 ResultContent::Schedule(Ok(add_reasons(&situation, Schedule::clone(&schedule))))
+            }
+            RequestSubject::Problems(mut source) => {
+                source.schedule = source.schedule.map(|it| Arc::new(add_reasons(&situation, Arc::unwrap_or_clone(it))));
+                ResultContent::Problems(source.to_problems())
             }
             RequestSubject::File(text) => ResultContent::Response(match ProposedFile::parse(&text) {
                 Ok(parsed) => plan_for(&situation, file.insert(parsed)).unwrap_or_else(refusal_response),

@@ -33,6 +33,7 @@ mod pauses;
 mod places;
 mod previews;
 mod private_attributes;
+mod problem_alerts;
 mod protections;
 mod queries;
 mod quorum;
@@ -228,7 +229,7 @@ fn status_and_quorum_are_answered_by_any_member_also_without_quorum() {
     cluster.settle();
     let summary = cluster.summary("gamma");
     assert!(!summary.quorum.quorate);
-    assert!(summary.risks.iter().any(|risk| risk.text.contains("no quorum")), "{:?}", summary.risks);
+    assert!(summary.problems[0].title.contains("no quorum"), "{:?}", summary.problems);
     let ControlResponse::Quorum { quorum, members, .. } = cluster.ask("alpha", ControlRequest::Quorum) else {
         panic!()
     };

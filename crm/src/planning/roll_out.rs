@@ -343,6 +343,7 @@ impl Step<'_> {
         let known_failures = self.failure_times();
         (may_roll_back || rolled_back.is_some()).then(|| RollOut {
             old,
+            old_revision: now.old_revision,
             rolled_back,
             updated,
             known_failures,
@@ -375,7 +376,6 @@ impl Step<'_> {
     /// other one that has the new definition.
     fn after_failure(&self, now: &RollOut, failure: String) -> RollOut {
         let (cib, CloneState { running, dependents, failures, .. }) = (self.situation.cib, self.clone);
-        let failure = format!("{failure}, while configuration {} was active", cib.durable.revision);
         let failed =
             failures.iter().filter(|(id, _, it)| now.updated.contains(id) && !now.known_failures.contains(&it.wall_ms));
         let failed: Vec<&NodeId> = failed.map(|(_, node, _)| node).collect();

@@ -13,7 +13,7 @@ use api::summary::{
 use cib::{ActiveOverride, Cib, History, NodeState, RECOVERY_TIME, RollOut, RollOutStage};
 use config::{Job, NodeId, NodeMode, OnFail, OperationName, ResourceId, Role, RollOutFailure, TargetRole, Ticket};
 use membership::{Quorum, View};
-use resource_agents::ActionReport;
+use resource_agents::{ActionReport, first_error};
 use scheduler::facts::Facts;
 use scheduler::situation::InstanceId;
 use std::collections::BTreeSet;
@@ -40,6 +40,8 @@ pub(crate) struct SummaryContext {
     pub(crate) behind: Vec<NodeId>,
     /// Members that synchronisation is waiting for.
     pub(crate) awaited: Vec<NodeId>,
+    /// Nodes whose daemon an operator restarts, and that may still return.
+    pub(crate) restarting: Vec<NodeId>,
     /// Wall clock, milliseconds since 1970, for rules.
     pub(crate) wall_ms: u64,
 }
@@ -98,7 +100,7 @@ pub(crate) fn summarize(
             .chain(cib.status.nodes.awaited_restarts().into_iter().map(|node| describe_restart(cib, node, context)))
             .collect(),
         activity: cluster_activity(cib, context),
-        nodes: cib.config.nodes.keys().map(|name| summarize_node(cib, now, name, schedule)).collect(),
+        nodes: cib.config.nodes.keys().map(|name| summarize_node(cib, now, name, schedule, context)).collect(),
         resources,
         jobs: cib.config.jobs.values().map(|job| summarize_job(cib, job)).collect(),
         fencing: open_fencing(cib, context),
@@ -106,6 +108,7 @@ pub(crate) fn summarize(
         protections: cib.durable.overrides.protections.iter().cloned().collect(),
         failures,
         risks,
+        problems: Vec::new(),
     }
 }
 
@@ -205,7 +208,13 @@ pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext) -> ClusterAc
     }
 }
 
-fn summarize_node(cib: &Cib, now: &Facts<'_>, name: &NodeId, schedule: Option<&Schedule>) -> NodeSummary {
+fn summarize_node(
+    cib: &Cib,
+    now: &Facts<'_>,
+    name: &NodeId,
+    schedule: Option<&Schedule>,
+    context: &SummaryContext,
+) -> NodeSummary {
     let status = cib.status.nodes.get(name);
     let summary = |state: NodeCondition, note: Option<&str>| NodeSummary {
         name: name.clone(),
@@ -216,6 +225,7 @@ fn summarize_node(cib: &Cib, now: &Facts<'_>, name: &NodeId, schedule: Option<&S
         lost_incarnation: status
             .and_then(|it| if let NodeState::Lost { incarnation } = it.state { Some(incarnation) } else { None }),
         fenced_ms: None,
+        is_restarting: state == NodeCondition::Unclean && context.restarting.contains(name),
         note: note.map(str::to_owned),
     };
     if status.is_some_and(|it| it.state == NodeState::Offline && it.was_fenced)
@@ -226,7 +236,7 @@ fn summarize_node(cib: &Cib, now: &Facts<'_>, name: &NodeId, schedule: Option<&S
         } else {
             "confirmed as off".to_owned()
         };
-        let note = format!("was {how}; to see the outages: paceline incident");
+        let note = format!("was {how}");
         return NodeSummary { fenced_ms: Some(entry.wall_ms), ..summary(NodeCondition::Offline, Some(&note)) };
     }
     let settings = now.node_named(name.as_str()).map(|at| &now[at]);
@@ -243,7 +253,7 @@ fn summarize_node(cib: &Cib, now: &Facts<'_>, name: &NodeId, schedule: Option<&S
         Some((NodeState::Online { .. }, false)) => NodeCondition::Online,
     };
     if state == NodeCondition::Unclean && cib.config.resources.is_empty() {
-        return summary(state, Some("lost, and not fenced because the cluster has no resources"));
+        return summary(state, Some("was lost, and is not fenced because the cluster has no resources"));
     }
     let failed = state == NodeCondition::Online && schedule.is_some_and(|schedule| schedule.standby.contains(name));
     if !failed {
@@ -387,7 +397,7 @@ fn failures(cib: &Cib, now: &Facts<'_>, schedule: Option<&Schedule>, now_ms: u64
                 (false, true) => "recovered since",
                 (false, false) => "checked again since",
             };
-            let last = history.last_failure.as_ref().map_or_else(
+            let mut last = history.last_failure.as_ref().map_or_else(
                 || fencing_reason(cib, node, resource).unwrap_or_else(|| since.to_owned()),
                 |record| {
                     let report = &record.report;
@@ -403,7 +413,16 @@ fn failures(cib: &Cib, now: &Facts<'_>, schedule: Option<&Schedule>, now_ms: u64
             let definition = cib.definitions.resources.get(resource.base_name());
             let is_service =
                 matches!(definition, Some(config::AgentRef::Service(it)) if !matches!(it, config::Service::Address(_)));
+            // The log of a service may be older than its failure, so the reason has its first error already.
+            if let Some(line) = first_error(&log).filter(|line| !is_service && !last.contains(&line.text)) {
+                last += &format!("; first error: {}", line.text);
+            }
+            let is_lasting =
+                has_lasting_effect(cib, now, resource, history) || schedule.is_some_and(|it| it.standby.contains(node));
             failures.push(FailureSummary {
+                is_lasting,
+                is_retried: history.has_failed_start() && cib.retries_start(resource),
+                is_crash_loop: history.setbacks.is_crash_loop(),
                 log_command: (is_service || !log.is_empty()).then(|| format!("paceline logs {resource} --node {node}")),
                 log,
                 resource: resource.clone(),
@@ -412,8 +431,8 @@ fn failures(cib: &Cib, now: &Facts<'_>, schedule: Option<&Schedule>, now_ms: u64
                 last,
                 wall_ms,
                 is_over: now_ms.saturating_sub(wall_ms) >= config::to_millis(RECOVERY_TIME)
-                    && !has_lasting_effect(cib, now, resource, history)
-                    && schedule.is_some_and(|it| !it.standby.contains(node)),
+                    && !is_lasting
+                    && schedule.is_some(),
             });
         }
     }

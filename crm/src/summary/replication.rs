@@ -1,7 +1,8 @@
 //! Roles, lags and problems that the agents of replicated services report.
 
-use api::replication::{Lags, REPLICATION, REPLICATION_LAG, Replication, ReplicationState};
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::replication::{FORCE_PROMOTION, Lags, REPLICATION, REPLICATION_LAG, Replication, ReplicationState};
+use api::risk::Risk;
 use api::summary::ResourceSummary;
 use cib::{Activity, Cib};
 use config::{NodeId, ResourceId};
@@ -38,6 +39,21 @@ pub(super) fn add_replication(cib: &Cib, rows: &mut [ResourceSummary]) {
 pub(super) fn replication_risks(cib: &Cib) -> impl Iterator<Item = Risk> {
     reports::<Replication>(cib, REPLICATION).filter_map(|(resource, node, report)| {
         let subject = format!("{resource} on {node}");
-        Some(Risk::new(RiskKind::Replication, &subject, format!("{subject} {}", single_line(&report.problem?))))
+        let risk =
+            Risk::new(ProblemKind::Replication, &subject, format!("{subject} {}", single_line(&report.problem?)));
+        // A node that is fenced may return with the missing writes.
+        let Some(loss) = report.forcing_loses.filter(|_| cib.status.fencing.open.is_empty()) else { return Some(risk) };
+        let service = cib.durable.service_names.service_of(&resource);
+        let command = format!("paceline node attribute {node} {FORCE_PROMOTION}{service} true");
+        Some(
+            risk.with_remedy(
+                format!(
+                    "Bring back a node with the data if you can. Forcing it loses {}. To force it",
+                    single_line(&loss)
+                ),
+                command,
+            )
+            .losing_data(),
+        )
     })
 }

@@ -5,8 +5,9 @@ use super::suspects::{duplicates, find_suspects};
 use crate::schedule::Wait;
 use api::image::{describe_difference, missing_image};
 use api::join_names;
-use api::risk::{Risk, RiskKind};
-use api::summary::{OverrideSummary, quorum_warning};
+use api::problem::ProblemKind;
+use api::risk::Risk;
+use api::summary::OverrideSummary;
 use cib::{Activity, Cib, History, NodeState};
 use config::{Device, NodeId, OnFail, OperationName, ResourceId, format_duration};
 use membership::Quorum;
@@ -17,44 +18,36 @@ use std::collections::BTreeSet;
 /// Returns all risks of the cluster. `own` are those of this host, which the CIB may not have yet.
 pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Risk>, wall_ms: u64) -> Vec<Risk> {
     let mut risks = Vec::new();
-    if let Some(warning) = quorum.and_then(quorum_warning) {
-        risks.push(Risk::new(RiskKind::Quorum, "", warning));
-    }
     if let Some(forced) = &cib.durable.forced {
         let forced = api::describe_forced_quorum(forced);
         let text = format!("{forced}; this ends when a majority of all nodes is back");
-        risks.push(Risk::new(RiskKind::Quorum, "forced", text));
+        risks.push(Risk::new(ProblemKind::Quorum, "forced", text));
     }
     for node in cib.votes().voters_to_switch_off().filter(|node| !cib.cluster().can_switch_off(node)) {
-        let text = format!(
-            "nothing is started: quorum was forced without {node}, and the cluster cannot switch it off. Switch {node} \
-             off, then run"
-        );
+        let text =
+            format!("nothing is started: quorum was forced without {node}, and the cluster cannot switch it off");
         risks.push(
-            Risk::new(RiskKind::Quorum, format!("given up {node}"), text)
-                .with_remedy(format!("paceline fencing confirm {node}")),
+            Risk::new(ProblemKind::Quorum, format!("given up {node}"), text)
+                .with_remedy(format!("Switch {node} off, then run"), format!("paceline fencing confirm {node}")),
         );
     }
     for node in cib.durable.inventory_due.iter().filter(|node| cib.cluster().awaits_inventory(node)) {
-        let text = match cib.cluster().unknown_services(node).next() {
-            Some(service) => format!(
-                "nothing starts until {service}, which is not in the cluster file, has stopped on {node}. To end \
-                 maintenance mode there: paceline node online {node}"
-            ),
-            None => format!(
-                "nothing starts until {node} has listed its services. If it is off: paceline fencing confirm {node}"
-            ),
-        };
-        risks.push(Risk::new(RiskKind::Configuration, node, text));
+        let risk = |text| Risk::new(ProblemKind::Configuration, node, format!("nothing starts until {text}"));
+        risks.push(match cib.cluster().unknown_services(node).next() {
+            Some(service) => risk(format!("{service}, which is not in the cluster file, has stopped on {node}"))
+                .with_remedy("To end maintenance mode there", format!("paceline node online {node}")),
+            None => risk(format!("{node} has listed its services"))
+                .with_remedy("If it is off", format!("paceline fencing confirm {node}")),
+        });
     }
     for node in &cib.status.strays {
         let text = format!(
             "nothing is started: {node} is not in the cluster file, but was in a version that the cluster dropped. \
-             It may still run services. Switch {node} off, then run"
+             It may still run services"
         );
         risks.push(
-            Risk::new(RiskKind::Quorum, format!("stray {node}"), text)
-                .with_remedy(format!("paceline fencing confirm {node}")),
+            Risk::new(ProblemKind::Quorum, format!("stray {node}"), text)
+                .with_remedy(format!("Switch {node} off, then run"), format!("paceline fencing confirm {node}")),
         );
     }
     let online = cib.status.nodes.online();
@@ -65,7 +58,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     own.sort();
     own.dedup_by(|one, other| one.is_same(other));
     if quorum.is_some_and(|quorum| quorum.quorate) {
-        let arbiter = !own.iter().any(|risk| risk.kind == RiskKind::Arbiter);
+        let arbiter = !own.iter().any(|risk| risk.kind == ProblemKind::Arbiter);
         risks.extend(next_failure_risk(cib, arbiter));
     }
     risks.append(&mut own);
@@ -82,23 +75,19 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     for (disk, node) in cib.durable.attributes.outdated_copies() {
         let text = format!(
             "the DRBD resource {disk} is outdated on {node}, so it cannot be promoted there. This ends when DRBD has copied \
-             the changes. To see the progress, run on {node}"
+             the changes"
         );
         risks.push(
-            Risk::new(RiskKind::Resource, format!("{disk} on {node}"), text)
-                .with_remedy(format!("drbdadm status {disk}")),
+            Risk::new(ProblemKind::Resource, format!("{disk} on {node}"), text)
+                .with_remedy(format!("To see the progress, run on {node}"), format!("drbdadm status {disk}")),
         );
     }
     for (name, nodes) in suspects.iter().filter_map(|id| Some((id, duplicates(cib, id)?))) {
-        let text = format!(
-            "{name} runs on {}, but may only run once. If the cluster does not stop it, stop it on all nodes except \
-             one; then",
-            join_names(nodes)
-        );
-        risks.push(
-            Risk::new(RiskKind::RunsTwice, name, text)
-                .with_remedy(format!("paceline resource cleanup {}", name.base_name())),
-        );
+        let text = format!("{name} runs on {}, but may only run once", join_names(nodes));
+        risks.push(Risk::new(ProblemKind::RunsTwice, name, text).with_remedy(
+            "If the cluster does not stop it, stop it on all nodes except one; then",
+            format!("paceline resource cleanup {}", name.base_name()),
+        ));
     }
     add_promotion_risks(cib, &mut risks);
     risks.extend(cib.durable.reboots.risk(wall_ms));
@@ -124,13 +113,12 @@ fn add_promotion_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             // The cluster demotes managed ones at once, for example after `promoted-max` was lowered.
             && nodes.iter().any(|node| !cib.cluster().is_managed(node, &name))
         {
-            let text = format!(
-                "{name} is promoted on {}, but `promoted-max` is {most}. If the cluster does not demote it, demote it by \
-                 hand; then",
-                join_names(nodes)
-            );
+            let text = format!("{name} is promoted on {}, but `promoted-max` is {most}", join_names(nodes));
             let remedy = format!("paceline resource cleanup {name}");
-            risks.push(Risk::new(RiskKind::RunsTwice, format!("promoted {name}"), text).with_remedy(remedy));
+            risks.push(
+                Risk::new(ProblemKind::RunsTwice, format!("promoted {name}"), text)
+                    .with_remedy("If the cluster does not demote it, demote it by hand; then", remedy),
+            );
         }
     }
 }
@@ -144,19 +132,16 @@ fn add_image_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         // Members report this themselves, with their other problems.
         for (node, status) in nodes.clone().filter(|(node, _)| cib.config.is_remote(node)) {
             risks.extend(missing_image(agent, &status.images).map(|image| {
-                let text = format!("{resource} cannot start on {node}: the image {image} is missing. Get it there");
-                Risk::new(RiskKind::Resource, format!("{resource} on {node}"), text)
+                let text = format!("{resource} cannot start on {node}: the image {image} is missing");
+                Risk::new(ProblemKind::Resource, format!("{resource} on {node}"), text).with_advice("Get it there")
             }));
         }
         if let Some(difference) = describe_difference(agent, nodes.map(|(node, status)| (node, &status.images))) {
-            let text = format!(
-                "{resource} can run in different versions, because {difference}. Get the same image on all nodes; if \
-                 another one still runs"
-            );
-            risks.push(
-                Risk::new(RiskKind::Resource, resource, text)
-                    .with_remedy(format!("paceline resource restart {resource}")),
-            );
+            let text = format!("{resource} can run in different versions, because {difference}");
+            risks.push(Risk::new(ProblemKind::Resource, resource, text).with_remedy(
+                "Get the same image on all nodes; if another one still runs",
+                format!("paceline resource restart {resource}"),
+            ));
         }
     }
 }
@@ -169,11 +154,11 @@ fn add_notification_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         {
             let text = format!(
                 "the last notification of {id} failed on {node} ({reason}), so this instance may not work with the \
-                 others. After a repair"
+                 others"
             );
             risks.push(
-                Risk::new(RiskKind::Resource, format!("notification of {id} on {node}"), text)
-                    .with_remedy(format!("paceline resource cleanup {}", id.base_name())),
+                Risk::new(ProblemKind::Resource, format!("notification of {id} on {node}"), text)
+                    .with_remedy("After a repair", format!("paceline resource cleanup {}", id.base_name())),
             );
         }
     }
@@ -186,8 +171,8 @@ fn add_reminders(cib: &Cib, wall_ms: u64, risks: &mut Vec<Risk>) {
     for OverrideSummary { what, undo } in
         cib.forgotten_overrides(wall_ms).into_iter().map(|it| describe_override(cib, it))
     {
-        let text = format!("{what}. This was set more than {limit} ago. If it is no longer needed");
-        risks.push(Risk::new(RiskKind::Override, what, text).with_remedy(undo));
+        let text = format!("{what}. This was set more than {limit} ago");
+        risks.push(Risk::new(ProblemKind::Override, what, text).with_remedy("If it is no longer needed", undo));
     }
     let interval = config::to_millis(properties.fencing_test_interval);
     if interval == 0 || !properties.fencing_enabled {
@@ -196,13 +181,14 @@ fn add_reminders(cib: &Cib, wall_ms: u64, risks: &mut Vec<Risk>) {
     for node in cib.config.levels.keys() {
         if cib.fencing().last_fencing(node).is_none_or(|entry| wall_ms.saturating_sub(entry.wall_ms) > interval) {
             let text = format!(
-                "{node} was not fenced successfully for {}, so its fence devices may not work. To test them, which \
-                 interrupts its services",
+                "{node} was not fenced successfully for {}, so its fence devices may not work",
                 format_duration(properties.fencing_test_interval)
             );
             risks.push(
-                Risk::new(RiskKind::Fencing, format!("test of {node}"), text)
-                    .with_remedy(format!("paceline fencing test {node}")),
+                Risk::new(ProblemKind::Fencing, format!("test of {node}"), text).with_remedy(
+                    "To test them, which interrupts its services",
+                    format!("paceline fencing test {node}"),
+                ),
             );
         }
     }
@@ -222,20 +208,19 @@ fn next_failure_risk(cib: &Cib, arbiter: bool) -> Option<Risk> {
     if critical.is_empty() {
         return None;
     }
-    let remedy = match (offline.is_empty(), arbiter, voters.len()) {
-        (false, ..) => {
-            let is_fencing = cib.status.fencing.open.values().any(|it| offline.contains(&&it.target));
-            let when = if is_fencing { " after the fencing" } else { "" };
-            format!("Start {}{when}: switch the host on, or run there: paceline cluster start", join_names(offline))
-        }
-        (true, false, _) => "Restore the connection to the arbiter".to_owned(),
-        (true, true, 2) if cib.config.quorum.two_node => "Check that both nodes can write their state".to_owned(),
-        (true, true, 2) => "Set `two-node = true` in [quorum], or add an arbiter (docs/arbiter.md)".to_owned(),
-        (true, true, _) => "Add an arbiter (docs/arbiter.md) or another node".to_owned(),
-    };
     let critical = critical.iter().map(|node| node.as_str()).collect::<Vec<_>>().join(" or ");
-    let text = format!("if {critical} fails, the cluster loses quorum, and all services stop. {remedy}");
-    Some(Risk::new(RiskKind::Quorum, "next-failure", text))
+    let text = format!("if {critical} fails, the cluster loses quorum, and all services stop");
+    let risk = Risk::new(ProblemKind::Quorum, api::risk::NEXT_FAILURE, text);
+    Some(match (offline.is_empty(), arbiter, voters.len()) {
+        // The problem of the missing node has the remedy.
+        (false, ..) => risk,
+        (true, false, _) => risk.with_advice("Restore the connection to the arbiter"),
+        (true, true, 2) if cib.config.quorum.two_node => {
+            risk.with_advice("Check that both nodes can write their state")
+        }
+        (true, true, 2) => risk.with_advice("Set `two-node = true` in [quorum], or add an arbiter (docs/arbiter.md)"),
+        (true, true, _) => risk.with_advice("Add an arbiter (docs/arbiter.md) or another node"),
+    })
 }
 
 fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Risk>) {
@@ -246,7 +231,7 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
                  to run, but are not managed. Check its network, and the log of pacelined there",
                 join_names(&status.connected_to)
             );
-            risks.push(Risk::new(RiskKind::Link, node, text));
+            risks.push(Risk::new(ProblemKind::Link, node, text));
         }
         if matches!(status.state, NodeState::Lost { .. })
             && !status.leaving
@@ -256,10 +241,9 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
         {
             let way_out = super::derive::end_maintenance(cib, node);
             let text = format!(
-                "{node} was lost in maintenance mode: it is not fenced, and its resources are not started elsewhere; \
-                 to recover them"
+                "{node} was lost in maintenance mode: it is not fenced, and its resources are not started elsewhere"
             );
-            risks.push(Risk::new(RiskKind::Maintenance, node, text).with_remedy(way_out));
+            risks.push(Risk::new(ProblemKind::Maintenance, node, text).with_remedy("To recover them", way_out));
         }
         let is_stopping = |id: &ResourceId, history: &History| {
             let is_stuck = history.last_failure.as_ref().is_some_and(|it| {
@@ -284,82 +268,87 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
             };
             let runs = if history.activity() == Activity::Active { "still runs" } else { "may still run" };
             let text = format!("{id} {runs} on {node}, but is no longer in the cluster file{by_hand}");
-            risks.push(Risk::new(RiskKind::Removed, format!("{id} on {node}"), text));
+            risks.push(Risk::new(ProblemKind::Removed, format!("{id} on {node}"), text));
         }
         if let Some(why) = cib.fencing().unfencing_error(node).filter(|_| cib.config.nodes.contains_key(node)) {
             let text = format!("unfencing of {node} failed, so it cannot run resources: {why}");
-            risks.push(Risk::new(RiskKind::Fencing, format!("unfencing of {node}"), text));
+            risks.push(Risk::new(ProblemKind::Fencing, format!("unfencing of {node}"), text));
         }
     }
 }
 
 fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
     if !cib.config.properties.fencing_enabled {
-        let text = "fencing is disabled: resources of a lost node are started elsewhere at once, and may run twice. When \
-                    there are fence devices";
-        risks.push(Risk::new(RiskKind::Fencing, "", text).with_remedy("paceline property set fencing-enabled=true"));
+        let text = "fencing is disabled: resources of a lost node are started elsewhere at once, and may run twice";
+        risks.push(
+            Risk::new(ProblemKind::Fencing, "", text)
+                .with_remedy("When there are fence devices", "paceline property set fencing-enabled=true"),
+        );
         return;
     }
     let runs = cib.config.nodes.values().filter(|node| node.needs_fence_device()).map(|node| &node.name);
     let without = join_names(runs.filter(|node| cib.config.levels.get(*node).is_none_or(Vec::is_empty)));
     if !without.is_empty() {
         let text = format!("no fence device for {without}: without fencing, resources do not fail over");
-        risks.push(Risk::new(RiskKind::Fencing, "", text));
+        risks.push(Risk::new(ProblemKind::Fencing, "", text));
     }
     for (guest, resource) in cib.config.guests() {
         if cib.status.nodes.active_nodes(resource).iter().any(|node| !cib.cluster().is_managed(node, resource)) {
             let text = format!("{guest} cannot be fenced now: {resource}, which runs this guest, is unmanaged");
-            risks.push(Risk::new(RiskKind::Fencing, guest, text));
+            risks.push(Risk::new(ProblemKind::Fencing, guest, text));
         }
     }
     let is_accepted = |it: &&Device| it.parameter(&["accept_pause_risk"]).and_then(parse_bool) == Some(true);
     for device in cib.config.devices.values().filter(|it| it.enabled && !is_accepted(it)) {
         let nodes = join_names(device.plugs.keys().filter(|node| cib.fencing().trusts_virtual_watchdog(node, device)));
         if !nodes.is_empty() {
-            let text = format!(
-                "a watchdog cannot fence a paused virtual machine, so services of {nodes} can run twice. Fence through \
-                 the hypervisor first, with fence_virsh, fence_pve, fence_vmware_rest, fence_aws, fence_azure_arm or \
+            let text =
+                format!("a watchdog cannot fence a paused virtual machine, so services of {nodes} can run twice");
+            let advice = format!(
+                "Fence through the hypervisor first, with fence_virsh, fence_pve, fence_vmware_rest, fence_aws, fence_azure_arm or \
                  fence_gce (docs/fencing/virtual-machines.md). To accept this risk, set accept_pause_risk = true in \
                  `params` of [fencing.{}]",
                 device.name
             );
-            risks.push(Risk::new(RiskKind::Fencing, format!("pause with {}", device.name), text));
+            risks
+                .push(Risk::new(ProblemKind::Fencing, format!("pause with {}", device.name), text).with_advice(advice));
         }
     }
     for report in cib.fencing().wrong_reports() {
         let (devices, node) = (report.device_names(), &report.target);
         let text = format!(
-            "{}. {node} is not fenced with {devices} until you correct the device, or this test succeeds",
+            "{}. {node} is not fenced with {devices} until you correct the device",
             report.describe_error(&cib.config)
         );
         risks.push(
-            Risk::new(RiskKind::Fencing, format!("{devices} for {node}"), text)
-                .with_remedy(format!("paceline fencing test {node}")),
+            Risk::new(ProblemKind::Fencing, format!("{devices} for {node}"), text)
+                .with_remedy("Or test it", format!("paceline fencing test {node}")),
         );
     }
     for (node, why) in
         cib.status.fencing.power_on.iter().filter_map(|(node, it)| Some((node, it.last_failure.as_ref()?)))
     {
         let what = if cib.online_incarnation(node).is_some() { "a power supply of" } else { "the host of" };
-        let text = format!("{what} {node} may still be off: {why}; to try again");
+        let text = format!("{what} {node} may still be off: {why}");
         risks.push(
-            Risk::new(RiskKind::Fencing, format!("power of {node}"), text)
-                .with_remedy(format!("paceline fencing on {node}")),
+            Risk::new(ProblemKind::Fencing, format!("power of {node}"), text)
+                .with_remedy("To try again", format!("paceline fencing on {node}")),
         );
     }
     for node in cib.config.levels.keys().filter(|node| cib.online_incarnation(node).is_some()) {
         if let Some(missing) = cib.fencing().missing_to_fence(node) {
-            let text = format!("{node} cannot be fenced now: {missing}; see");
-            risks.push(Risk::new(RiskKind::Fencing, node, text).with_remedy("paceline fencing status"));
+            let text = format!("{node} cannot be fenced now: {missing}");
+            risks.push(Risk::new(ProblemKind::Fencing, node, text).with_remedy("See", "paceline fencing status"));
             continue;
         }
         if let Some(why) = cib.status.nodes.get(node).and_then(|it| it.watchdog.as_ref()?.problem.as_ref()) {
-            risks.push(Risk::new(RiskKind::Fencing, node, format!("no service starts on {node}: {why}")));
+            risks.push(Risk::new(ProblemKind::Fencing, node, format!("no service starts on {node}: {why}")));
         }
         for device in cib.status.fencing.failed_calls.iter().filter(|it| it.target == *node).map(|it| &it.device) {
             let text =
                 cib.fencing().device_problem(node, device).map(|why| format!("{device} could not fence {node}: {why}"));
-            risks.extend(text.map(|text| Risk::new(RiskKind::Fencing, format!("call of {device} for {node}"), text)));
+            risks
+                .extend(text.map(|text| Risk::new(ProblemKind::Fencing, format!("call of {device} for {node}"), text)));
         }
     }
 }
@@ -377,9 +366,9 @@ fn add_agent_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<R
         let unable = suspects.iter().filter_map(|id| Some((id, super::agent_error(status.resources.get(id)?)?)));
         // If the resource runs nowhere, its own line has the reason.
         for (id, why) in unable.filter(|(id, _)| runs(id) && !cib.cluster().is_banned(id, node)) {
-            let text = format!("{id} cannot fail over to {node}: {why}. When this is fixed");
-            let risk = Risk::new(RiskKind::Resource, format!("{id} on {node}"), text)
-                .with_remedy(format!("paceline resource cleanup {}", id.base_name()));
+            let text = format!("{id} cannot fail over to {node}: {why}");
+            let risk = Risk::new(ProblemKind::Resource, format!("{id} on {node}"), text)
+                .with_remedy("When this is fixed", format!("paceline resource cleanup {}", id.base_name()));
             if !risks.iter().any(|known| known.is_same(&risk)) {
                 risks.push(risk);
             }

@@ -424,6 +424,7 @@ impl Engine {
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }
             | CibChange::AwaitRestarts { .. }
+            | CibChange::Alerted { .. }
             | CibChange::Checked { .. }
             | CibChange::Remote { .. } => return,
         };

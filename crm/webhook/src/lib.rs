@@ -69,6 +69,10 @@ fn message(alert: BTreeMap<String, String>) -> Value {
         "resource" => format!("{} of {} on {}: {}", of("task"), of("rsc"), of("node"), of("desc")),
         "attribute" => format!("{} of {} is {}", of("attribute_name"), of("node"), of("attribute_value")),
         "fencing" => of("desc").to_owned(),
+        "problem" => {
+            let state = if of("state") == "open" { of("severity") } else { of("state") };
+            format!("{} {}: {}", state.to_uppercase(), of("cluster"), of("desc"))
+        }
         _ => format!("{}: {}", of("node"), of("desc")),
     };
     let alert: Map<String, Value> = alert.into_iter().map(|(name, value)| (name, value.into())).collect();

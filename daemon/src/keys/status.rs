@@ -1,7 +1,8 @@
 //! State of the certificates for clients, and the risks that follow from it.
 
 use api::control::{CertificateReport, KeysReport, NodeKeys};
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use certificates::Renewal;
 use config::NodeId;
 use membership_io::{CertificateDetails, cluster_id, decode_pem, wall_ms};
@@ -37,8 +38,9 @@ impl KeyStatus {
         let counts_from: BTreeMap<_, _> = risks.iter().map(|it| (it.subject.clone(), start(it))).collect();
         risks.retain(|it| start(it) <= now);
         risks.extend(renewal.former_signers().filter(|_| cluster.is_some()).map(|node| {
-            let text = format!("the former member {node} can still sign certificates. To replace the authority");
-            Risk::new(RiskKind::Certificate, format!("authority on {node}"), text).with_remedy(REPLACE_COMMAND)
+            let text = format!("the former member {node} can still sign certificates");
+            Risk::new(ProblemKind::Certificate, format!("authority on {node}"), text)
+                .with_remedy("To replace the authority", REPLACE_COMMAND)
         }));
         KeyStatus { report, risks, deadline: counts_from.values().copied().filter(|it| *it > now).min(), counts_from }
     }
@@ -78,15 +80,15 @@ fn create_report(renewal: &Renewal) -> KeysReport {
 
 /// Returns the risk of a node whose certificate is refused, for this reason.
 pub(super) fn needs_new_keys(node: &NodeId, why: &str) -> Risk {
-    let text = format!(
-        "{node} cannot join with its certificate: {why}. Run `paceline cluster destroy` there, and on the node with the \
-         authority"
-    );
-    Risk::new(RiskKind::Certificate, node, text).with_remedy(format!("paceline cluster invite {node}"))
+    let text = format!("{node} cannot join with its certificate: {why}");
+    Risk::new(ProblemKind::Certificate, node, text).with_remedy(
+        "Run `paceline cluster destroy` there, and on the node with the authority",
+        format!("paceline cluster invite {node}"),
+    )
 }
 
 fn find_risks(report: &KeysReport, validity: Duration, now_s: u64) -> Vec<Risk> {
-    let risk = |subject: &str, text: String| Risk::new(RiskKind::Certificate, subject, text);
+    let risk = |subject: &str, text: String| Risk::new(ProblemKind::Certificate, subject, text);
     let is_overdue = |it: &CertificateReport| it.expires_s < now_s + validity.as_secs() / 3;
     let mut overdue = report
         .nodes
@@ -97,23 +99,22 @@ fn find_risks(report: &KeysReport, validity: Duration, now_s: u64) -> Vec<Risk> 
     if report.authority.expires_s < now_s + WARNING_DAYS * 86_400 {
         let has_expired = report.authority.expires_s < now_s;
         let when = if has_expired { "has expired".to_owned() } else { format!("expires within {WARNING_DAYS} days") };
-        let text = format!("the certificate authority {when}, or a clock is wrong. To replace it");
-        risks.push(risk("authority", text).with_remedy(REPLACE_COMMAND));
+        let text = format!("the certificate authority {when}, or a clock is wrong");
+        risks.push(risk("authority", text).with_remedy("To replace it", REPLACE_COMMAND));
     } else if let Some(signer) = &report.signer {
         risks.extend(overdue.map(|(node, it)| {
             let why = it.problem.clone().unwrap_or(format!("a clock is wrong, or it does not reach {signer}"));
-            let text = format!("the certificate of {node} is not renewed: {why}. To try again");
-            risk(node.as_str(), text).with_remedy(format!("paceline cluster keys renew {node}"))
+            let text = format!("the certificate of {node} is not renewed: {why}");
+            risk(node.as_str(), text).with_remedy("To try again", format!("paceline cluster keys renew {node}"))
         }));
     } else if overdue.next().is_some() || report.is_replacing {
-        let text = format!("certificates are not renewed: {NO_SIGNER}. Start that node, or create a new authority");
-        risks.push(risk("authority", text).with_remedy(REPLACE_COMMAND));
+        let text = format!("certificates are not renewed: {NO_SIGNER}");
+        risks.push(risk("authority", text).with_remedy("Start that node, or create a new authority", REPLACE_COMMAND));
     }
     if !report.awaited.is_empty() {
         let nodes = api::join_names(&report.awaited);
-        let text =
-            format!("the old certificate authority is trusted until these nodes have new certificates: {nodes}. See");
-        risks.push(risk("old authority", text).with_remedy("paceline cluster keys show"));
+        let text = format!("the old certificate authority is trusted until these nodes have new certificates: {nodes}");
+        risks.push(risk("old authority", text).with_remedy("See", "paceline cluster keys show"));
     }
     risks
 }
@@ -130,7 +131,9 @@ mod tests {
             let keys = NodeKeys { certificate: Some(lasting(node)), is_online, ..NodeKeys::default() };
             let (signer, nodes) = (has_signer.then(|| beta.clone()), [(beta.clone(), keys)].into());
             let report = KeysReport { authority: lasting(authority), signer, nodes, ..KeysReport::default() };
-            String::from_iter(find_risks(&report, Duration::from_secs(90 * 86_400), 1).into_iter().map(|it| it.text))
+            String::from_iter(
+                find_risks(&report, Duration::from_secs(90 * 86_400), 1).into_iter().map(|it| it.to_string()),
+            )
         };
         assert_eq!(texts(61, 31, true, false), "");
         assert_eq!(texts(61, 0, false, true), "", "an offline node gets its certificate when it returns");

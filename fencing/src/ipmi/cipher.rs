@@ -167,7 +167,12 @@ impl Handshake {
         let password = access.password.as_slice();
         let theirs = self.suite.mac(password, &[&console, &bmc, &self.own_random, &random, &guid, &role, &name]);
         if !is_equal(&theirs, &rakp2[40..]) {
-            return Err(format!("{LOGIN_FAILED}: incorrect password for this user"));
+            let why = if password.iter().all(|it| *it == 0) {
+                "the password is empty; in a shell, put '${secret:NAME}' in single quotes"
+            } else {
+                "incorrect password for this user"
+            };
+            return Err(format!("{LOGIN_FAILED}: {why}"));
         }
         let ours = self.suite.mac(password, &[&random, &console, &role, &name]);
         let key = if access.bmc_key.iter().all(|byte| *byte == 0) { password } else { &access.bmc_key };

@@ -306,7 +306,7 @@ impl Sandbox {
 
     /// Returns the status as text. Fails if it is wider than a terminal.
     pub fn status_text(&self, node: &str) -> Result<String, String> {
-        let page = self.paceline(node, &["status"])?;
+        let page = self.paceline(node, &["status", "--full"])?;
         match page.lines().find(|line| line.chars().count() > 80) {
             Some(line) => Err(format!("the status is wider than 80 columns at\n{line}\nin\n{page}")),
             None => Ok(page),
@@ -475,6 +475,8 @@ impl Sandbox {
                 status["node"].take();
                 // Each node measures outages by itself.
                 status["resources"].as_array_mut().into_iter().flatten().for_each(|it| _ = it["outage"].take());
+                let keys = status["problems"].as_array().into_iter().flatten().map(|it| it["key"].clone());
+                status["problems"] = keys.collect();
                 minds.push(status);
             }
             let online = minds[0]["nodes"].as_array().map_or(0, |all| {

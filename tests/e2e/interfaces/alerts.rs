@@ -41,7 +41,7 @@ fn chat() -> Result<(String, Receiver<String>), String> {
     Ok((url, heard))
 }
 
-/// A node loses power: the alert program is called for the loss and the fencing, and the webhook for the loss.
+/// A node loses power: the alert program is called for the loss and the fencing, and the webhook for the problem.
 pub fn a_program_is_notified() -> Result<(), String> {
     let directory = std::env::temp_dir().join(format!("paceline-alerts-{}", std::process::id()));
     let (program, log) = (directory.join("page"), directory.join("log"));
@@ -50,8 +50,8 @@ pub fn a_program_is_notified() -> Result<(), String> {
     fs::set_permissions(&program, fs::Permissions::from_mode(0o755)).map_err(|error| error.to_string())?;
     let (url, chat) = chat()?;
     let rest = format!(
-        "{}[alerts.page]\nrun = {program:?}\nrecipients = [\"ops\"]\nenv = {{ log = {log:?} }}\n[alerts.chat]\nrun = \
-         \"webhook\"\nrecipients = [{url:?}]\non = [\"node\"]\n",
+        "{}[alerts.page]\nrun = {program:?}\nrecipients = [\"ops\"]\nenv = {{ log = {log:?} }}\non = [\"node\", \"fencing\", \"resource\"]\n[alerts.chat]\nrun = \
+         \"webhook\"\nrecipients = [{url:?}]\n",
         service("web", "")
     );
     let reported = sandbox::with(&rest, |sandbox| {
@@ -64,7 +64,7 @@ pub fn a_program_is_notified() -> Result<(), String> {
             if is_reported("resource ") && is_reported("node beta lost") && is_reported("fencing beta Operation") {
                 let mut reported = Vec::new();
                 while let Ok(request) = chat.recv_timeout(WAIT_TIMEOUT) {
-                    if request.starts_with("POST /hook") && request.contains(r#""text":"beta: lost""#) {
+                    if request.starts_with("POST /hook") && request.contains(r#""key":"e2e/node/beta""#) {
                         return Ok(());
                     }
                     reported.push(request);

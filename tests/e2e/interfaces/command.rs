@@ -29,7 +29,7 @@ pub fn nobody() -> Result<(), String> {
         ended.expect_output(4, &["not quorate: 1 of 3 votes, 2 needed", "hint:"])?;
         sandbox.run_on("alpha", &["node", "standby", "alpha"])?.expect_output(4, &["not quorate", "hint:"])?;
         sandbox.run_on("alpha", &["quorum", "status"])?.expect_output(4, &["2"])?;
-        sandbox.expect_status_text("alpha", &["no quorum (1 of 3 votes, 2 needed)"])?;
+        sandbox.expect_status_text("alpha", &["alpha has no quorum"])?;
         // A node without quorum stops its services, because the other nodes may have quorum and run them.
         sandbox.wait_for_event("alpha", mark, &["stop web on alpha", "ok"])?;
         if !sandbox.running_nodes("web").is_empty() {

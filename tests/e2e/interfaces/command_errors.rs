@@ -154,9 +154,9 @@ fn run_commands(scenario: &mut Transcript<'_>) -> Result<(), String> {
     scenario.ask("gamma", "health")?;
     scenario.ask("gamma", "resource restart web")?;
     until("alpha has stopped everything", || {
-        Ok(hosts
-            .paceline("alpha", &["health"])
-            .is_err_and(|output| output.contains("no quorum") && output.contains("the state of web is unknown")))
+        let status = hosts.paceline("alpha", &["status", "--json"])?;
+        let status: api::summary::Summary = serde_json::from_str(&status).map_err(|it| it.to_string())?;
+        Ok(!status.quorum.quorate && status.resources.iter().all(|it| it.nodes.is_empty()))
     })?;
     scenario.ask("alpha", "health")?;
     hosts.paceline("alpha", &["config", "draft", &draft])?;

@@ -147,8 +147,7 @@ pub fn situations() -> Result<(), String> {
 
         cluster.write("shop.conf", "[emerg] unknown directive \"proxy_pas\" in shop.conf:14\n")?;
         cluster.paceline("alpha", &["resource", "restart", "site"])?;
-        let texts =
-            ["site has been down for", "cannot start on any node", "proxy_pas", "paceline resource cleanup site"];
+        let texts = ["site has been down for", "No node is left", "proxy_pas", "paceline resource cleanup site"];
         browser.expect("cannot-start", &["Overview"], &texts)?;
         browser.expect(
             "resource",
@@ -166,23 +165,19 @@ pub fn situations() -> Result<(), String> {
         browser.expect(
             "fencing-fails",
             &["Overview"],
-            &["been down for", "was lost", "tries again", &confirm, "will start"],
+            &["been down for", "was lost", "keeps trying", &confirm, "will start"],
         )?;
         browser.expect("confirm", &[&format!("Confirm that {lost} is off…")], &["Ends for", "to confirm"])?;
         browser.expect("fencing", &["Fencing"], &["fails", "Fence devices"])?;
         browser.expect("node", &[lost], &["is unclean", "ran here"])?;
         cluster.repair_fencing(lost)?;
         cluster.paceline("alpha", &["wait"])?;
-        browser.expect("failed-over", &["Overview"], &["gamma is offline", "gamma was lost", "were down for up to"])?;
+        browser.expect("failed-over", &["Overview"], &["gamma is offline", "was fenced", "were down for up to"])?;
         browser.expect("incidents", &["Incidents"], &["was lost"])?;
         browser.expect("incident", &["Incident 2"], &["down for", "Detection", "Failover", "fencing attempt"])?;
 
         cluster.sandbox("kill", "beta")?;
-        browser.expect(
-            "no-quorum",
-            &["Overview"],
-            &["no quorum since", "may still run the services", "quorum status"],
-        )?;
+        browser.expect("no-quorum", &["Overview"], &["has no quorum", "does not reach", "quorum status"])?;
         browser.expect("links", &["Show quorum"], &["Votes", "Links of alpha"])?;
         cluster.sandbox("kill", "alpha")?;
         browser.expect("no-reply", &["Overview"], &["No reply from alpha since"])?;

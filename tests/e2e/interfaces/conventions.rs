@@ -304,7 +304,7 @@ pub fn remedies() -> Result<(), String> {
     sandbox::with("", |sandbox| {
         let remedies = || {
             let status: Summary = serde_json::from_value(sandbox.status("alpha")?).map_err(|it| it.to_string())?;
-            Ok::<_, String>(Vec::from_iter(status.risks.into_iter().filter_map(|it| it.remedy)))
+            Ok::<_, String>(Vec::from_iter(status.problems.into_iter().filter_map(|it| it.remedy?.command)))
         };
         expect_all(sandbox, &[("property set fencing-enabled=false", 0, "")], "--yes --wait")?;
         sandbox.shell("alpha", remedies()?.first().ok_or("there is no remedy")?)?.expect_output(0, &[])?;

@@ -11,12 +11,12 @@ use std::net::{Ipv4Addr, TcpListener};
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
-const PROMETHEUS: &str = "/usr/bin/prometheus";
+pub const PROMETHEUS: &str = "/usr/bin/prometheus";
 const PROMTOOL: &str = "/usr/bin/promtool";
 
 pub const FILES: &[&str] = &[PROMETHEUS, PROMTOOL];
 
-const RULES: &str = "packaging/prometheus/paceline.rules.yml";
+pub const RULES: &str = "packaging/prometheus/paceline.rules.yml";
 const DASHBOARD: &str = include_str!("../../../packaging/prometheus/paceline.dashboard.json");
 const CONSOLE: &str = include_str!("../../../packaging/prometheus/paceline.html");
 

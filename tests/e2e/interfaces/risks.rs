@@ -109,7 +109,7 @@ const SCENARIOS: &[Scenario] = &[
     },
     Scenario {
         kind: "quorum",
-        words: "Start gamma",
+        words: "the cluster loses quorum",
         produce: |sandbox| sandbox.sandbox("kill", "gamma"),
         end: Some(|sandbox| sandbox.sandbox("start", "gamma")),
     },
@@ -127,13 +127,13 @@ fn wait_for_risk(
     while begun.elapsed() < TIMEOUT {
         let running = NODES.iter().filter_map(|node| status(node).ok()).collect::<Vec<_>>();
         let texts = running.iter().map(|status| {
-            let risks = status["risks"].as_array().into_iter().flatten();
-            let mut texts = risks.filter(|risk| risk["kind"] == kind).filter_map(|risk| risk["text"].as_str());
+            let risks: Vec<api::risk::Risk> = serde_json::from_value(status["risks"].clone()).unwrap_or_default();
+            let mut texts = risks.iter().filter(|risk| risk.kind.as_str() == kind).map(ToString::to_string);
             texts.find(|text| text.contains(words))
         });
-        let texts: Vec<Option<&str>> = texts.collect();
+        let texts: Vec<Option<String>> = texts.collect();
         if let Some(text) = texts.iter().flatten().next() {
-            (*text).clone_into(&mut last);
+            last.clone_from(text);
         }
         if texts.len() > 1 && texts.iter().all(|text| text.is_some() == is_shown) {
             return Ok((begun.elapsed(), last));
@@ -171,7 +171,8 @@ impl Scenario {
 }
 
 pub fn produced_and_removed() -> Result<(), String> {
-    let rest = "[alerts.page]\nrun = \"@DIRECTORY@/../page\"\n[properties]\noverride-reminder = \"1s\"\n";
+    let rest =
+        "[alerts.page]\nrun = \"@DIRECTORY@/../page\"\non = [\"resource\"]\n[properties]\noverride-reminder = \"1s\"\n";
     let order = "[[order]]\nfirst = \"web\"\nthen = \"db\"\n";
     with(&(service("web", "") + &service("db", "") + order + rest), |sandbox| {
         let program = sandbox.write("page", ALERT)?;
@@ -238,7 +239,7 @@ pub fn on_hosts() -> Result<(), String> {
     let twice = ("runs-twice", "site.service was started on beta");
     let start =
         "rm /etc/systemd/system/site.service.d/paceline-guard.conf; systemctl daemon-reload; systemctl start site";
-    produce_on_host(&hosts, "beta", twice, start, last_part("Run on beta: "))?;
+    produce_on_host(&hosts, "beta", twice, start, last_part("run on beta: "))?;
     let missing = ("resource", "localhost/shop:1 is missing");
     let remove = "podman save --quiet --output /run/shop localhost/shop:1 && podman rmi localhost/shop:1";
     produce_on_host(&hosts, "beta", missing, remove, |text| {

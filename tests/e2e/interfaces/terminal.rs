@@ -129,7 +129,7 @@ pub fn old_confirmation() -> Result<(), String> {
             terminal.wait_for(&[refusal])?;
             terminal.run(&["next-window"])?;
         }
-        cluster.expect_status_text("alpha", &["UNCLEAN", "keeps trying", "Start beta after the fencing"])?;
+        cluster.expect_status_text("alpha", &["UNCLEAN", "keeps trying", "paceline fencing confirm beta"])?;
         cluster.repair_fencing("beta")
     })
 }

@@ -38,7 +38,10 @@ pub fn one_after_the_other() -> Result<(), String> {
         if sandbox.running_node("web")? == "beta" || daemons()? != before {
             return Err("after the failed command, beta must not run web, and no node may reboot".to_owned());
         }
-        sandbox.expect_status_text("gamma", &["the reboots have stopped", "paceline cluster reboot --cancel"])?;
+        sandbox.expect_status_text(
+            "gamma",
+            &["the reboots have stopped", "--cancel", "paceline cluster reboot --continue"],
+        )?;
         sandbox.run_on("gamma", &["cluster", "reboot", "--permission"])?.expect_output(1, &["only one node"])?;
 
         std::fs::remove_file(sandbox.base.join("broken")).map_err(|error| error.to_string())?;

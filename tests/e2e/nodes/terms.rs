@@ -133,7 +133,7 @@ pub fn ticket_ends() -> Result<(), String> {
         steps(sandbox, &["start alpha", "start beta"])?;
         wait_for_votes(sandbox, "alpha", 3, true)?;
         sandbox.wait_for_agreement(&NODES)?;
-        sandbox.expect_status_text("alpha", &["failed or down: db", "has lost ticket site"])?;
+        sandbox.expect_status_text("alpha", &["db is down", "has lost ticket site"])?;
         sandbox.run_on("alpha", &["ticket", "list"])?.expect_output(0, &["site: not granted"])
     })
 }

@@ -27,9 +27,9 @@ fn wait_for<T>(hosts: &Hosts, what: &str, find: impl Fn() -> Option<T>) -> Resul
 }
 
 fn expect_one_problem_and_incident(hosts: &Hosts) -> Result<(), String> {
-    let problems = api::health::sorted_problems(&status(hosts)?);
+    let problems = status(hosts)?.problems;
     let incident = hosts.paceline("beta", &["incident", "last"])?;
-    if problems.iter().filter(|it| it.about == "worker").count() != 1 || !incident.contains("Incident 1:") {
+    if problems.len() != 1 || !incident.contains("Incident 1:") {
         return Err(format!("a crash loop must be one problem and one incident: {problems:#?}\n{incident}"));
     }
     Ok(())

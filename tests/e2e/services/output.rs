@@ -63,7 +63,7 @@ pub fn of_failures() -> Result<(), String> {
             let command = command.ok_or_else(|| format!("no output of {name} on {node}: {failures:#?}"))?;
             expect(&hosts, "beta", command, &[&format!(" {node} "), "no disk ***"])?;
         }
-        for words in [&["status"][..], &["explain", name]] {
+        for words in [&["status", "--full"][..], &["explain", name]] {
             let text = hosts.paceline("gamma", words)?;
             if !text.contains("| no disk ***") || !text.contains(&format!("paceline logs {name} --node beta")) {
                 return Err(format!("{words:?} lacks the output:\n{text}"));
@@ -131,7 +131,7 @@ pub fn of_all_nodes() -> Result<(), String> {
     expect_all_lines(&followed(), "gamma")?;
 
     expect(hosts, "alpha", "paceline resource create web systemd:nginx --yes && paceline wait", &[])?;
-    for line in ["paceline status || true", "paceline explain web"] {
+    for line in ["paceline status --full || true", "paceline explain web"] {
         println!("{}", expect(hosts, "beta", line, &["(exit-code); first error: ", "unknown directive \"lisen\""])?);
     }
     let report =

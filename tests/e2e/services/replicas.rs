@@ -24,7 +24,9 @@ for number in 1 2 3 4; do
     echo 'trap exit TERM; sleep 1; httpd -p 80 -h /www && : >/run/ready; sleep 1d & wait' >serve
     [ $number != 3 ] || echo 'trap exit TERM; sleep 1d & wait' >serve
     [ $number != 4 ] || sed -i s/1d/3/ serve
-    tar -c . | podman import --change 'CMD ["/bin/sh", "/serve"]' - localhost/shop:$number
+    # With a fixed time, the images have the same ids on all hosts.
+    printf 'FROM scratch\nCOPY . /\nCMD ["/bin/sh", "/serve"]\n' >../Containerfile
+    podman build --quiet --timestamp 0 --file ../Containerfile --tag localhost/shop:$number .
 done
 "#;
 
@@ -42,7 +44,16 @@ esac
 
 /// Starts three hosts with podman and the images.
 pub fn start_hosts(test: &str) -> Result<Hosts, String> {
+    start_hosts_with(test, |_| Ok(()))
+}
+
+/// Like [`start_hosts`]. `furnish` adds files to each host.
+pub fn start_hosts_with(
+    test: &str,
+    furnish: fn(&mut systemd_host::SystemdHost) -> Result<(), String>,
+) -> Result<Hosts, String> {
     let hosts = Hosts::with_systemd(test, "", |machine| {
+        furnish(machine)?;
         machine.install_podman("localhost/unused:1", "true")?;
         machine.write("etc/agent", AGENT)?;
         machine.add_start_script("images", IMAGES)

@@ -275,7 +275,7 @@ pub fn managed() -> Result<(), String> {
         "no unit absent.service",
     ] {
         host.until(why, || {
-            let status = host.run(&[&paceline, "status"]).unwrap_or_default();
+            let status = host.run(&[&paceline, "status", "--full"]).unwrap_or_default();
             status.split_whitespace().collect::<Vec<_>>().join(" ").contains(why)
         })?;
     }

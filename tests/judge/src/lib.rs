@@ -189,3 +189,44 @@ pub fn each_outage_is_reported(
     }
     Ok(())
 }
+
+/// Message of an alert about a problem.
+#[derive(Clone, Debug)]
+pub struct Message {
+    /// Key of the problem.
+    pub key: String,
+    /// `false` for the message about its end.
+    pub is_open: bool,
+    /// Time of the message, milliseconds since 1970.
+    pub wall_ms: u64,
+}
+
+/// Time after an outage in which its message must come, in milliseconds.
+pub const MESSAGE_TIME_MS: u64 = 45_000;
+
+/// Length from which an outage needs a message, in milliseconds.
+const LONG_OUTAGE_MS: u64 = 5000;
+
+/// Checks the messages of an alert after everything was repaired. Only outages from the time `since` on count.
+///
+/// # Errors
+/// Fails if a problem is still open, or if none was open during an outage of more than a few seconds or soon after it.
+pub fn each_outage_has_a_message_and_each_is_resolved(real: &[Downtime], since: u64, messages: &[Message]) -> Verdict {
+    const LAW: &str = "each_outage_has_a_message_and_each_is_resolved";
+    // Each message covers the time until its problem is resolved.
+    let mut periods = Vec::new();
+    for (at, it) in messages.iter().enumerate() {
+        let end = messages[at..].iter().find(|end| end.key == it.key && !end.is_open);
+        periods.push((it.wall_ms, end.ok_or_else(|| (LAW, format!("{it:?} was not resolved")))?.wall_ms));
+    }
+    for it in real.iter().filter(|it| it.is_outage && *it.begin.start() >= since) {
+        let Some(end) = it.end.as_ref().filter(|end| end.start().saturating_sub(*it.begin.end()) > LONG_OUTAGE_MS)
+        else {
+            continue;
+        };
+        let is_covered =
+            periods.iter().any(|(from, to)| *from <= end.end() + MESSAGE_TIME_MS && to >= it.begin.start());
+        require(is_covered, LAW, || format!("{it:?} has no message: {messages:?}"))?;
+    }
+    Ok(())
+}

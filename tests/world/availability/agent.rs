@@ -78,9 +78,7 @@ impl Services {
             Step::Command(Command::ChangePort(CLONE)) => self.is_roll_out_undisturbed = is_at_rest,
             Step::Command(Command::Reboot(_)) => self.is_roll_out_undisturbed = false,
             // If this stops the instance that has its turn, the roll-out waits: no other one has the new definition.
-            Step::Command(Command::Mode(_, Some(NodeMode::Standby)) | Command::Ban(CLONE, _, true))
-                if !is_at_rest =>
-            {
+            Step::Command(Command::Mode(_, Some(NodeMode::Standby)) | Command::Ban(CLONE, _, true)) if !is_at_rest => {
                 self.is_roll_out_undisturbed = false;
             }
             _ => {}

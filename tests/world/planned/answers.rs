@@ -12,7 +12,6 @@ use crate::trace::note;
 use crate::world::World;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::{Event, EventKind};
-use api::health::{Health, sorted_problems};
 use api::incident::missed::merge_incidents;
 use api::incident::{Incident, incidents};
 use api::outages::Outages;
@@ -63,6 +62,9 @@ pub(super) struct Truth {
     /// Services that had an undetected instance at that time.
     surprises: BTreeSet<&'static str>,
     downtimes: Vec<Downtime>,
+    messages: Vec<judge::Message>,
+    /// Time at which `health` was first OK after all repairs.
+    recovered: Option<u64>,
     /// Stored events of each member.
     events: BTreeMap<usize, Vec<Event>>,
     /// Wall clock at which the cluster was first at rest.
@@ -210,11 +212,21 @@ impl World {
         truth.events.entry(at).or_default().push(event.clone());
     }
 
+    /// Records the call of an alert program with these variables.
+    pub(crate) fn record_message(&mut self, variables: &BTreeMap<String, String>) {
+        let wall_ms = FIRST_WALL_MS + self.clock.now() / MS;
+        if let (Some(truth), Some(key)) = (self.truth_mut(), variables.get("CRM_alert_key")) {
+            truth.messages.push(judge::Message {
+                key: key.clone(),
+                is_open: variables["CRM_alert_state"] == "open",
+                wall_ms,
+            });
+        }
+    }
+
     pub(crate) fn judge_health(&mut self, status: &Summary) {
         let (now, Some((work, truth))) = (self.clock.now(), self.with_truth()) else { return };
-        if now > truth.hidden_until.max(truth.complete + LATENCY)
-            && sorted_problems(status).iter().all(|it| it.health == Health::Ok)
-        {
+        if now > truth.hidden_until.max(truth.complete + LATENCY) && status.problems.is_empty() {
             let risks = Vec::from_iter(status.risks.iter().map(|it| it.text.as_str()));
             self.record_verdict(judge::health_is_ok_only_if_all_runs(&work.real_services(truth, now), &risks));
         }
@@ -309,13 +321,22 @@ impl World {
         true
     }
 
-    /// Checks `health` after all repairs. Returns `false` while it may still show a recent failure.
+    /// Checks `health` and the alerts after all repairs. Returns `false` while they may still show a recent failure.
     pub(super) fn judge_recovery(&mut self, status: &Summary) -> bool {
-        let Some((_, truth)) = self.with_truth() else { return true };
-        let problems = sorted_problems(status);
-        let is_due = problems.is_empty() || self.clock.now() > truth.last_failure + RECOVERY_TIME;
+        let (now, Some(truth)) = (self.clock.now(), self.truth_mut()) else { return true };
+        if !status.problems.is_empty() {
+            let is_due = now > truth.last_failure + RECOVERY_TIME;
+            let problems = Vec::from_iter(status.problems.iter().map(|it| it.describe(0)));
+            if is_due {
+                self.record_verdict(judge::health_recovers(&Vec::from_iter(problems.iter().map(String::as_str))));
+            }
+            return is_due;
+        }
+        let since = truth.since.unwrap_or(u64::MAX);
+        let verdict = judge::each_outage_has_a_message_and_each_is_resolved(&truth.downtimes, since, &truth.messages);
+        let is_due = verdict.is_ok() || now > *truth.recovered.get_or_insert(now) + judge::MESSAGE_TIME_MS * MS;
         if is_due {
-            self.record_verdict(judge::health_recovers(&Vec::from_iter(problems.iter().map(|it| it.text.as_str()))));
+            self.record_verdict(verdict);
         }
         is_due
     }

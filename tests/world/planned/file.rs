@@ -123,7 +123,11 @@ impl PlannedFile {
             format!("[[location]]\nresource = \"datas\"\nrole = \"promoted\"\nnode = \"{other}\"\nscore = -5");
         let (promoted, job) = (perhaps(&[&promoted]), SERVICES[self.job]);
         let (monitor, delay, schedule) = match self.is_judged {
-            true => ("monitor = \"3s\"\n", "unstable-node-delay = \"0s\"\n", "0 0 1 1 *"),
+            true => (
+                "monitor = \"3s\"\n",
+                "unstable-node-delay = \"0s\"\n[alerts.page]\nrun = \"/bin/true\"\n",
+                "0 0 1 1 *",
+            ),
             false => ("", "", "* * * * *"),
         };
         let ((cloned, group), site) = (self.group(), site_tables(hosts));

@@ -5,7 +5,7 @@ use super::command::Command;
 use super::file::{APP, DATA, PlannedFile, Release, SERVICES, address_of, host_name};
 use crate::checks::{Verdict, Violation};
 use api::control::{ControlRequest, Outage, Preview, RebootAction};
-use api::risk::RiskKind;
+use api::problem::ProblemKind;
 use api::summary::Summary;
 use cluster_files::Action;
 use std::collections::BTreeSet;
@@ -57,7 +57,7 @@ impl Announced {
             it.is_noticed |= status
                 .risks
                 .iter()
-                .any(|risk| risk.kind == RiskKind::RollOut && risk.subject.starts_with(SERVICES[clone]));
+                .any(|risk| risk.kind == ProblemKind::RollOut && risk.subject.starts_with(SERVICES[clone]));
         }
         // A move may wait for the job.
         if self.job.is_some() && status.jobs.iter().flat_map(|job| &job.runs).any(|run| run.end.is_none()) {
@@ -213,7 +213,7 @@ pub(super) fn planned_work_is_completed(file: &PlannedFile, services: &Services,
     };
     let counts: Vec<usize> = (0..SERVICES.len()).map(count).chain([services.sidecars.len()]).collect();
     let sidecars = file.replicas * file.members.len().saturating_sub(1);
-    let risk = status.risks.iter().find(|it| it.kind == RiskKind::RollOut);
+    let risk = status.risks.iter().find(|it| it.kind == ProblemKind::RollOut);
     match counts == [file.hosts.len(), file.replicas, 1, 1, sidecars] && status.procedures.is_empty() && risk.is_none()
     {
         true => Ok(()),

@@ -4,8 +4,24 @@ use super::{Mutant, mutant};
 
 /// All mutants. Their files are relative to `crm`.
 pub(super) const MUTANTS: &[Mutant] = &[
-    mutant("health ignores missing instances", "api/src/health.rs", "= describe_shortage(resource)", "= None"),
-    mutant("health warns of a failure for ever", "api/src/health.rs", "!it.is_over", "true"),
+    mutant(
+        "health ignores missing instances",
+        "api/src/problem/service.rs",
+        "Some(match describe_shortage(resource)",
+        "Some(match None::<String>",
+    ),
+    mutant(
+        "health warns of a failure for ever",
+        "api/src/problem/service.rs",
+        "!it.is_over && resource",
+        "!it.last.is_empty() && resource",
+    ),
+    mutant(
+        "no alert is resolved",
+        "src/node/report/problem_alerts.rs",
+        "ended + hold(sent.kind)",
+        "ended + PLANNED_HOLD",
+    ),
     mutant(
         "--wait ignores roll-outs",
         "api/src/expected_result.rs",

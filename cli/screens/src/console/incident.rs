@@ -2,10 +2,12 @@
 
 use super::page::{Content, EventList, Moment, Table, View, render};
 use super::timeline::draw_timeline;
-use crate::overview::{EventRow, Headline, Label, Mark, Place, RecentEvents, describe_outages, join_some};
-use crate::render::time::{Clock, format_long_span};
+use crate::overview::{EventRow, Headline, Label, Mark, Place, RecentEvents};
+use crate::render::time::Clock;
 use api::event::IncidentId;
+use api::format_long_span;
 use api::incident::Incident;
+use api::join_some;
 use client::{Client, Failure, all_incidents};
 use std::time::Duration;
 
@@ -67,7 +69,7 @@ pub(super) fn content(incident: &Incident, all: &[Incident], clock: &Clock) -> C
     let Incident { id, wall_ms, cause, is_open, steps, .. } = incident;
     let took_ms =
         if *is_open { config::to_millis(clock.since(*wall_ms)).max(incident.took_ms) } else { incident.took_ms };
-    let text = describe_outages(incident);
+    let text = incident.describe_outages();
     let headline = Headline::new(if *is_open { Mark::Bad } else { Mark::Plain }, text, format!("Cause: {cause}"));
     let events = RecentEvents::from_iter(steps.iter().map(|it| it.event.clone()));
     let row = |row: &EventRow| (clock.format_event_time(row.event.wall_ms), row.label());

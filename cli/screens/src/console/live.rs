@@ -2,8 +2,9 @@
 
 use super::page::{self, Content, Frame, Moment, View};
 use super::{ShownCluster, incident, overview, resource, tables};
-use crate::overview::{Headline, Mark, Overview, Place, sentence};
+use crate::overview::{Headline, Mark, Overview, Place};
 use crate::render::time::Clock;
+use api::sentence;
 use client::Failure;
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -26,7 +26,7 @@ struct OverviewPart {
     needs: Vec<Need>,
     /// Results of checks, for an overview without needs.
     checks: Vec<Label>,
-    checks_title: &'static str,
+    needs_title: &'static str,
     /// HTML of the matrix and of the events.
     matrix: String,
     events: String,
@@ -59,7 +59,7 @@ pub(super) fn content(Moment { overview, summary, clock }: &Moment<'_>, all: boo
     let events = EventList::new(&overview.events.title(clock), overview.events.rows().take(EVENTS), clock);
     let part = OverviewPart {
         needs: overview.needs(clock),
-        checks_title: overview.checks_title(),
+        needs_title: overview.needs_title(),
         checks: overview.checks(clock),
         matrix: render(&MatrixPart { matrix, folded }),
         events: events.render_with(None),
@@ -76,7 +76,7 @@ pub(super) fn node(Moment { overview, summary, clock }: &Moment<'_>, name: &Node
     matrix.rows.retain(|row| !row.cell(name).is_empty());
     let fencing = summary.fencing.iter().find(|it| it.node == *name);
     let fencing = fencing.map(|it| format!("It must be fenced: {}.", it.last_failure.as_ref().unwrap_or(&it.reason)));
-    let detail = fencing.or_else(|| node.note.as_deref().map(crate::overview::sentence)).unwrap_or_default();
+    let detail = fencing.or_else(|| node.note.as_deref().map(api::sentence)).unwrap_or_default();
     let headline = Headline::new(node_label(node).mark.unwrap_or(Mark::Plain), describe_node(node), detail);
     let kind = node.guest_of.as_ref().map_or_else(
         || Label::plain(if node.is_remote { "remote node" } else { "cluster node" }),

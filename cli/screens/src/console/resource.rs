@@ -2,10 +2,12 @@
 
 use super::ShownCluster;
 use super::page::{Content, EventList, Moment, Table, View, render};
-use crate::overview::{Label, Mark, Matrix, Overview, Place, RecentEvents, describe_resource, failures_of, sentence};
+use crate::overview::{Label, Mark, Matrix, Overview, Place, RecentEvents, describe_resource};
 use crate::render::explanation::add_wait;
 use crate::render::time::Clock;
+use api::problem::failures_of;
 use api::query::LogQuery;
+use api::sentence;
 use api::summary::{FailureSummary, ResourceSummary, Summary};
 use askama::Template;
 use client::{Failure, running_situation};

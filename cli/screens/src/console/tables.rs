@@ -1,12 +1,17 @@
 //! Pages that consist of tables: fencing, links, changes, jobs and events. And the graph of the resources.
 
 use super::page::{Content, EventList, Moment, Table, View, render};
-use crate::overview::{Action, Headline, Label, Mark, Place, RecentEvents, job_label, join_some, node_label, sentence};
+use crate::overview::{Action, Headline, Label, Mark, Place, RecentEvents, job_label, node_label};
 use crate::picture::Picture;
 use crate::render::ring::describe_link;
 use crate::render::status::describe_quorum;
-use crate::render::time::{Clock, format_long_span, format_span};
+use crate::render::time::Clock;
 use api::control::RingReport;
+use api::format_long_span;
+use api::format_span;
+use api::join_some;
+use api::problem::{Handling, Problem, ProblemKind};
+use api::sentence;
 use api::{JobRun, Readiness, format_count, join_names};
 use client::{Client, Failure, FencingState, request_changes, running_situation};
 use config::JobId;
@@ -25,16 +30,20 @@ pub(super) fn load_fencing(client: &mut Client) -> Result<View, Failure> {
 
 fn fencing(Moment { summary, clock, .. }: &Moment<'_>, nodes: &[Readiness], history: &[HistoryEntry]) -> Content {
     let unready = Vec::from_iter(nodes.iter().filter(|it| it.missing.is_some()).map(|it| &it.node));
-    let risk = summary.risks.iter().find(|it| it.kind == api::risk::RiskKind::Fencing);
-    let headline = match (summary.fencing.iter().max_by_key(|it| it.failed_attempts), risk) {
-        (Some(it), _) if let Some(why) = &it.last_failure => {
-            Headline::new(Mark::Bad, format!("Fencing of {} fails", it.node), why)
+    let is_fenced = |it: &Problem| summary.fencing.iter().any(|one| one.node.as_str() == it.subject);
+    let problem = summary
+        .problems
+        .iter()
+        .find(|it| it.kind == ProblemKind::Fencing || it.kind == ProblemKind::Node && is_fenced(it));
+    let headline = match problem {
+        Some(it) if it.kind == ProblemKind::Node => {
+            let mark = if it.handling == Handling::Operator { Mark::Bad } else { Mark::Warn };
+            Headline::new(mark, format!("{} must be fenced", it.subject), summary.sentence(&it.cause))
         }
-        (Some(it), _) => Headline::new(Mark::Warn, format!("{} is being fenced", it.node), &it.reason),
         _ if !unready.is_empty() => {
             Headline::new(Mark::Warn, format!("{} cannot be fenced now", join_some(unready)), "")
         }
-        (_, Some(risk)) => Headline::new(Mark::Warn, "Fencing has a problem", &risk.text),
+        Some(it) => Headline::new(Mark::Warn, "Fencing is at risk", summary.sentence(&it.cause)),
         _ if nodes.iter().any(|it| !it.proven) => {
             Headline::new(Mark::Busy, "Some fence devices were not checked yet", "")
         }

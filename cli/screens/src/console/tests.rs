@@ -138,7 +138,7 @@ fn paths_lead_back_to_their_places() {
 fn the_headline_states_only_what_is_known_of_an_outage() {
     type Edit = fn(&mut Value);
     let cases: [(Edit, &str); 5] = [
-        (|all| all[1]["outage"]["began_earlier"] = json!(true), "site has been down for over 4 min"),
+        (|all| all[1]["outage"]["began_earlier"] = json!(true), "site is down"),
         (
             |all| {
                 all[1]["instances"] =
@@ -147,7 +147,7 @@ fn the_headline_states_only_what_is_known_of_an_outage() {
             "site has failed",
         ),
         (|all| (all[1]["outage"], all[1]["state"]) = (json!(null), json!("stopped")), "site has been down for"),
-        (|all| all[2]["lacks_promoted"] = json!(true), "site and pg are down, site for 4 min"),
+        (|all| all[2]["lacks_promoted"] = json!(true), "site has been down for 4 min"),
         (|all| (all[3]["state"], all[3]["instances"]) = (json!("starting"), json!([])), "site and store are down"),
     ];
     for (edit, expected) in cases {

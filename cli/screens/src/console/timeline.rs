@@ -4,9 +4,9 @@
 use super::page::render;
 use crate::overview::Label;
 use crate::render::incident::describe_nodes;
-use crate::render::time::format_long_span;
 use api::event::EventKind;
 use api::format_count;
+use api::format_long_span;
 use api::incident::{Incident, IncidentStep};
 use askama::Template;
 use resource_agents::Outcome;

@@ -16,7 +16,7 @@ pub(super) struct Rows {
 /// Object of a row, by which it is found again when the overview changes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Subject {
-    /// Entry of "Needs you", by its title.
+    /// Entry of "Needs you", by the key of its problem.
     Need(String),
     /// Heading of the matrix.
     Nodes,
@@ -39,7 +39,7 @@ impl Rows {
 
     /// Returns the objects of the rows, from top to bottom.
     pub(super) fn subjects(&self) -> Vec<Subject> {
-        let needs = self.needs.iter().map(|it| Subject::Need(it.title.clone()));
+        let needs = self.needs.iter().map(|it| Subject::Need(it.key.clone()));
         let resources = self.matrix.rows.iter().map(|it| Subject::Resource(it.name.clone()));
         let work = self.work.iter().map(|it| Subject::Work(it.label.text.clone()));
         needs.chain(self.has_nodes.then_some(Subject::Nodes)).chain(resources).chain(work).collect()
@@ -55,8 +55,8 @@ impl Rows {
                     Target::Menu(MenuKind::Resource(name.clone())),
                 ));
             }
-            Subject::Need(title) => {
-                self.needs.iter().find(|it| it.title == *title).map(|it| (title, it.text(), it.button.clone()))?
+            Subject::Need(key) => {
+                self.needs.iter().find(|it| it.key == *key).map(|it| (&it.title, it.text(), it.button.clone()))?
             }
             Subject::Work(name) => {
                 let it = self.work.iter().find(|it| it.label.text == *name)?;

@@ -2,11 +2,11 @@
 
 use super::pen::{Pen, indent};
 use super::rows::{Rows, Subject};
-use crate::overview::{
-    Label, Mark, Matrix, MatrixRow, Overview, describe_failure, describe_resource, failures_of, join_some,
-};
+use crate::overview::{Label, Mark, Matrix, MatrixRow, Overview, describe_resource};
 use crate::render::text::{cell, max_width, name_cell};
 use crate::render::time::Clock;
+use api::join_some;
+use api::problem::failures_of;
 use client::Style;
 use ratatui::text::{Line, Span};
 use std::collections::BTreeMap;
@@ -125,22 +125,24 @@ impl Painter<'_> {
                 .iter()
                 .flat_map(|it| [self.pen.mark(it.mark.unwrap_or(Mark::Plain)), Span::raw(it.text.clone() + "   ")]);
             return Section::new(
-                self.overview.checks_title(),
+                self.overview.needs_title(),
                 vec![indent(Line::from_iter(spans), false, width + 3)],
                 Vec::new(),
             );
         }
         let entries = self.rows.needs.iter().enumerate().map(|(index, it)| {
-            let subject = Subject::Need(it.title.clone());
+            let subject = Subject::Need(it.key.clone());
             let mut lines = self.pen.paragraph(Some(it.mark), &it.title, width - 1);
-            lines.extend(self.pen.paragraph(None, &it.text(), width - 1));
+            // A command has its own line, so that it can be copied.
+            let texts = [&it.detail].into_iter().chain(&it.command).filter(|it| !it.is_empty());
+            lines.extend(texts.flat_map(|text| self.pen.paragraph(None, text, width - 1)));
             if index > 0 && lines.len() > NEED_LINES && self.selected != Some(&subject) {
                 lines.truncate(NEED_LINES);
                 lines[NEED_LINES - 1].push_span("…");
             }
             self.entry(Some(subject), lines, false, width)
         });
-        Section::new("Needs you", Vec::new(), entries.collect())
+        Section::new(self.overview.needs_title(), Vec::new(), entries.collect())
     }
 
     pub(super) fn matrix(&self, width: usize) -> Section {
@@ -275,7 +277,7 @@ impl Painter<'_> {
                 );
                 lines.extend(failures_of(summary, resource).rev().map(|it| {
                     Label::new(Mark::Bad, format!("{} on {}:", self.clock.moment(it.wall_ms), it.node))
-                        .with_note(describe_failure(it))
+                        .with_note(it.last.clone())
                 }));
                 (name.to_string(), lines)
             }

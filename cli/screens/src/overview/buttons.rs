@@ -78,7 +78,10 @@ impl Overview {
                 undoes.filter(|it| matches!(it, Action::Enable(it) if parts.iter().all(|part| part.has_name(it))));
             return main(enables.next().unwrap_or_else(|| Action::Enable(name.clone())), true).into_iter().collect();
         }
-        let needs_cleanup = |it: &&ResourceSummary| is_down(it) && it.managed && super::needs::has_failed(summary, it);
+        let commands =
+            summary.problems.iter().filter_map(|it| Action::parse(it.remedy.as_ref()?.command.as_ref()?, ""));
+        let needs_cleanup =
+            |it: &&ResourceSummary| is_down(it) && commands.clone().any(|one| one == Action::Cleanup(it.name.clone()));
         let target = move_targets(summary, name).first().map_or(&summary.node, |it| it).clone();
         let moves = self.button(Action::Move(name.clone(), target));
         let group = parts[0].group.clone().filter(|group| parts[0].name == *name && group != name);

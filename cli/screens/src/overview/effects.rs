@@ -1,9 +1,11 @@
 //! Effects and outages of an action, as the user confirms them.
 
-use super::{Label, Mark, join_some, sentence};
+use super::{Label, Mark};
 use crate::render::plan::{describe_doubts, describe_waits, format_downtime};
-use crate::render::text::capitalize;
+use api::capitalize;
 use api::control::{OutageKind, PlannedAction, PlannedCall, Preview};
+use api::join_some;
+use api::sentence;
 use std::collections::BTreeSet;
 
 /// Maximum number of steps that are listed.

@@ -1,8 +1,9 @@
 //! Events that matter to an operator. Repeated ones share a row.
 
 use super::{Label, Mark};
-use crate::render::time::{Clock, format_span};
+use crate::render::time::Clock;
 use api::event::{Event, EventDetails, EventKind};
+use api::format_span;
 use api::incident::{Incident, incidents};
 use resource_agents::Outcome;
 use std::collections::VecDeque;

@@ -15,6 +15,11 @@ pub(crate) fn clock() -> Clock {
     Clock::fixed(NOW)
 }
 
+/// Adds the problems to a status, as the daemon does.
+pub(crate) fn with_problems(summary: api::summary::Summary, wall_ms: u64) -> api::summary::Summary {
+    api::summary::Summary { problems: api::problem::find_problems(&summary, wall_ms), ..summary }
+}
+
 /// Returns an event of some seconds ago.
 pub(crate) fn event(seconds: u64, kind: &str, text: &str) -> Event {
     let ms = NOW - seconds * 1000;
@@ -31,7 +36,7 @@ pub(crate) fn news(status: Value, role: AccessRole) -> Vec<News> {
     }
     let attempts = status["fencing"][0]["failed_attempts"].as_u64().unwrap_or(0);
     events.extend((0..attempts).map(|it| event(100 - it, "fencing-failed", "fencing of alpha with alpha-bmc failed")));
-    let status = News::Status(Box::new(serde_json::from_value(status).unwrap()));
+    let status = News::Status(Box::new(with_problems(serde_json::from_value(status).unwrap(), NOW)));
     events.into_iter().map(News::Event).chain([News::Role(Some(role)), status]).collect()
 }
 

@@ -1,13 +1,9 @@
 //! States as a shape and words, and the pages that they link to.
 
-use crate::render::text::capitalize;
 use api::event::IncidentId;
 use client::Style;
 use config::{JobId, NodeId, ResourceId};
 use std::fmt::Display;
-
-/// Maximum number of names in a sentence.
-const MAX_NAMES: usize = 4;
 
 /// Shape of a state. Its colour only repeats it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -125,23 +121,4 @@ impl Label {
     pub(crate) fn linked(self, place: Place) -> Label {
         Label { link: Some(place), ..self }
     }
-}
-
-/// Joins names for a sentence: "web, pg and vip", or "a, b, c and 12 more".
-pub(crate) fn join_some<T: Display>(names: impl IntoIterator<Item = T>) -> String {
-    let mut names = Vec::from_iter(names.into_iter().map(|it| it.to_string()));
-    if names.len() > MAX_NAMES {
-        let more = names.split_off(MAX_NAMES - 1).len();
-        names.push(format!("{more} more"));
-    }
-    match names.split_last() {
-        Some((last, first @ [_, ..])) => format!("{} and {last}", first.join(", ")),
-        _ => names.concat(),
-    }
-}
-
-/// Returns a text that does not begin with a name as a sentence. A command at its end gets no full stop.
-pub(crate) fn sentence(text: &str) -> String {
-    let is_complete = text.is_empty() || text.ends_with('.') || text.contains(": paceline");
-    capitalize(text) + if is_complete { "" } else { "." }
 }

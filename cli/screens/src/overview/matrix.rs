@@ -1,11 +1,12 @@
 //! Matrix of resources and nodes: what runs where, and what is planned.
 
-use super::needs::failures_of;
-use super::{Label, Mark, join_some};
+use super::{Label, Mark};
 use crate::render::status::group_members;
 use crate::render::time::Clock;
 use api::format_count;
-use api::health::{is_down, left_running_on};
+use api::health::{down_since, is_down, left_running_on};
+use api::join_some;
+use api::problem::failures_of;
 use api::summary::{
     ClusterActivity, InstanceSummary, NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary,
 };
@@ -128,10 +129,9 @@ pub(crate) fn describe_node(node: &NodeSummary) -> String {
 
 fn describe_kind(resource: &ResourceSummary) -> String {
     let is_numbered = resource.instances.iter().any(|it| it.number.is_some());
-    let clone = resource.clone.as_ref().map(|_| match resource.wanted.instances {
-        _ if resource.wanted.promoted > 0 => "promotable".to_owned(),
-        count @ 1.. if is_numbered => format_count(count, "replica"),
-        _ => "clone".to_owned(),
+    let clone = resource.clone.as_ref().map(|name| match resource.wanted.instances {
+        count @ 1.. if is_numbered => format!("{} in {name}", format_count(count, "replica")),
+        _ => format!("clone {name}"),
     });
     let with = resource.with.first().map(|_| format!("with {}", join_some(&resource.with)));
     api::join_names([resource.address.clone(), resource.unit.clone(), clone, with].into_iter().flatten())
@@ -153,7 +153,8 @@ pub fn state_label(summary: &Summary, resource: &ResourceSummary, clock: &Clock)
     // An instance that has failed or is blocked on a member was not stopped, so the service may still work.
     let may_run = resource.instances.iter().any(|it| condition_mark(it.state) == Mark::Bad && !is_lost(summary, it));
     let has_lost = resource.instances.iter().any(|it| is_lost(summary, it));
-    match super::headline::format_outage(resource, clock) {
+    let over = if resource.outage.as_ref().is_some_and(|it| it.began_earlier) { "over " } else { "" };
+    match down_since(resource).map(|it| format!("{over}{}", api::format_long_span(clock.since(it)))) {
         _ if !summary.quorum.quorate && !resource.is_serving() && (wanted > 0 || has_lost) => {
             Label::new(Mark::Unclean, "unknown")
         }
@@ -194,8 +195,12 @@ fn find_cells(summary: &Summary, resource: &ResourceSummary) -> BTreeMap<NodeId,
             }
             _ => instance_label(resource, instance),
         };
-        let number = instance.number.map(|it| format!(":{it} ")).unwrap_or_default();
-        cells.entry(instance.node.clone()).or_default().push(Label { text: number + &label.text, ..label });
+        let text = match instance.number {
+            Some(number) if label.mark == Some(Mark::Good) => format!("{}:{number}", resource.name),
+            Some(number) => format!("{}:{number} {}", resource.name, label.text),
+            None => label.text,
+        };
+        cells.entry(instance.node.clone()).or_default().push(Label { text, ..label });
     }
     for place in planned {
         cells.entry(place.node.clone()).or_default().push(Label::new(Mark::Planned, "will start"));
@@ -215,8 +220,12 @@ fn instance_label(resource: &ResourceSummary, instance: &InstanceSummary) -> Lab
     };
     let tag = instance.image.as_deref().and_then(|it| it.rsplit('/').next()?.split_once(':')).map(|(_, tag)| tag);
     // A digest is too long for a cell.
-    let tag = tag.map(|it| it.chars().take(12).collect());
-    let replication = instance.replication.as_ref().map(ToString::to_string);
+    let tag = tag.map(|it| format!("tag {it:.12}"));
+    // The role already says "primary" or "standby".
+    let replication = instance.replication.as_ref().map(ToString::to_string).and_then(|text| {
+        let rest = text.trim_start_matches("primary").trim_start_matches("standby").trim_start_matches(", ");
+        (!rest.is_empty()).then(|| rest.to_owned())
+    });
     label.with_note(api::join_names(
         [replication, tag, instance.outdated.then(|| "old".to_owned())].into_iter().flatten(),
     ))

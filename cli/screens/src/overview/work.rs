@@ -1,7 +1,9 @@
 //! Jobs and planned work: roll-outs, reboots, and the settings of operators.
 
-use super::{Action, Button, Label, Mark, Overview, Place, sentence};
-use crate::render::time::{Clock, format_long_span};
+use super::{Action, Button, Label, Mark, Overview, Place};
+use crate::render::time::Clock;
+use api::format_long_span;
+use api::sentence;
 use api::summary::{ClusterActivity, JobSummary, RollOutSummary, Summary};
 
 /// Time after which a job that has not begun is shown as waiting, in milliseconds.
@@ -31,7 +33,7 @@ impl Overview {
         }
         for it in &summary.roll_outs {
             let step = procedures.extract_if(.., |text| text.contains(&format!(" of {} ", it.clone))).next();
-            all.push(simple(roll_out_label(it), sentence(&step.or_else(|| it.failure.clone()).unwrap_or_default())));
+            all.push(simple(roll_out_label(it), sentence(&step.unwrap_or_default())));
         }
         all.extend(procedures.iter().map(|text| simple(Label::new(Mark::Busy, sentence(text)), String::new())));
         if let ClusterActivity::Busy(words) = &summary.activity {

@@ -1,7 +1,8 @@
 //! `paceline fencing status` and `history`: pending requests first, then past fencing, newest first.
 
 use crate::render::text::wrap;
-use crate::render::time::{Clock, format_span};
+use crate::render::time::Clock;
+use api::format_span;
 use api::join_names;
 use api::{DeviceAnswer, DeviceReadiness, Readiness};
 use client::{Paint, Style};

@@ -1,8 +1,9 @@
 //! Jobs: a line for each in `paceline status`, and the last runs with their output in `paceline job status`.
 
 use crate::render::text::{cell, clean, max_width, wrap};
-use crate::render::time::{Clock, format_span};
+use crate::render::time::Clock;
 use api::JobRun;
+use api::format_span;
 use api::summary::JobSummary;
 use client::{Paint, Style};
 use std::time::Duration;

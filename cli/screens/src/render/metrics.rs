@@ -61,19 +61,24 @@ pub fn format_metrics(reading: Option<&Reading>, figures: &EventFigures, is_up: 
         ("paceline_votes", "Votes of the online nodes.", u64::from(quorum.votes)),
         ("paceline_votes_needed", "Votes needed for quorum.", u64::from(quorum.needed)),
         ("paceline_idle", "1 if the cluster is idle.", u64::from(summary.activity == ClusterActivity::Idle)),
-        ("paceline_warnings", "Warnings in `paceline status`.", summary.risks.len() as u64),
+        ("paceline_problems", "Problems in `paceline status`.", summary.problems.len() as u64),
         ("paceline_overrides", "Overrides of the cluster file by operators.", summary.overrides.len() as u64),
     ] {
         page.start_metric(name, MetricKind::State, help);
         page.add_value(name, &[], value);
     }
     page.start_metric(
-        "paceline_risk",
+        "paceline_problem",
         MetricKind::State,
-        "1 for each risk in `paceline status`; explained in risks.md.",
+        "1 for each problem in `paceline status`; see problems.md.",
     );
-    for risk in &summary.risks {
-        page.add_value("paceline_risk", &[("kind", risk.kind.as_str()), ("subject", &risk.subject)], 1);
+    for it in &summary.problems {
+        let (severity, handling) = (("severity", it.severity.as_str()), ("handling", it.handling.as_str()));
+        page.add_value(
+            "paceline_problem",
+            &[("kind", it.kind.as_str()), ("subject", &it.subject), severity, handling],
+            1,
+        );
     }
     add_node_metrics(&mut page, summary);
     fencing::add_fencing_metrics(&mut page, reading);
@@ -113,7 +118,10 @@ fn add_node_metrics(page: &mut Page, summary: &Summary) {
 
 fn add_resource_metrics(page: &mut Page, summary: &Summary) {
     type Count = fn(&ResourceSummary, &Summary) -> u64;
-    let counts: [(&str, &str, Count); 7] = [
+    let counts: [(&str, &str, Count); 8] = [
+        ("paceline_resource_down", "1 if the resource should run or have a primary, and does not.", |resource, _| {
+            u64::from(api::health::is_down(resource))
+        }),
         (
             "paceline_resource_missing_instances",
             "Wanted instances and promoted roles that do not run.",

@@ -1,8 +1,8 @@
 //! Plan for a cluster file: the differences, the resulting actions, and the resources that could not run.
 
 use crate::render::text::wrap;
-use crate::render::time::format_span;
 use api::control::{Interruption, OutageKind, PlannedAction, Preview};
+use api::format_span;
 use client::{Paint, Style};
 use scheduler::steps::describe_start;
 use std::time::Duration;

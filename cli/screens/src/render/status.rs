@@ -2,24 +2,40 @@
 
 use crate::overview::{Mark, state_label};
 use crate::render::job::format_jobs;
-use crate::render::text::{capitalize, cell, clean, max_width, name_cell, wrap};
+use crate::render::text::{cell, clean, max_width, name_cell, wrap};
 use crate::render::time::Clock;
-use api::health::{describe_shortage, down_resources, is_down, left_running_on};
-use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
+use api::capitalize;
+use api::health::is_down;
+use api::problem::{Problem, Severity};
+use api::summary::{NodeCondition, NodeSummary, ResourceSummary, Summary};
 use api::{format_count, join_names};
 use client::{Paint, Style};
-use config::{NodeId, ResourceId};
+use config::NodeId;
 use membership::Quorum;
 
 /// Maximum width of a name, in columns.
 const MAX_NAME_WIDTH: usize = 28;
+
+/// Height of a small terminal, in lines.
+const SCREEN_LINES: usize = 24;
+
+/// Amount of detail in `paceline status`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Detail {
+    /// Like `Brief`, but without empty lines, jobs and headings of clones.
+    Dense,
+    /// Each cause once: nodes and resources that belong to a problem have no note.
+    Brief,
+    /// All notes, failures, and conditions that follow from a problem.
+    Full,
+}
 
 /// Section of `paceline status`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum StatusSection {
     /// Quorum, DC and remaining work
     Cluster,
-    /// Pending fencing, and risks
+    /// Problems, with causes and remedies
     Problems,
     /// States of nodes
     Nodes,
@@ -46,16 +62,39 @@ impl StatusSection {
     ];
 }
 
-/// Formats the output of `paceline status`.
+/// Formats the output of `paceline status` without options. It is denser if it then fits on a small terminal.
+pub fn format_brief_status(summary: &Summary, clock: &Clock, paint: Paint) -> String {
+    let format = |detail| format_sections(summary, &StatusSection::ALL, detail, clock, paint);
+    let (brief, dense) = (format(Detail::Brief), format(Detail::Dense).replace("\n\n", "\n"));
+    let fits = |text: &str| text.lines().count() <= SCREEN_LINES;
+    if fits(&dense) && !fits(&brief) { dense } else { brief }
+}
+
+/// Formats sections of `paceline status` with all details.
 pub fn format_status(summary: &Summary, sections: &[StatusSection], clock: &Clock, paint: Paint) -> String {
+    format_sections(summary, sections, Detail::Full, clock, paint)
+}
+
+fn format_sections(
+    summary: &Summary,
+    sections: &[StatusSection],
+    detail: Detail,
+    clock: &Clock,
+    paint: Paint,
+) -> String {
     let mut out = String::new();
     for section in StatusSection::ALL.iter().filter(|section| sections.contains(section)) {
         let text = match section {
-            StatusSection::Cluster => headline(summary, paint),
-            StatusSection::Problems => format_risks(summary, paint),
-            StatusSection::Nodes => format_nodes(summary, clock, paint),
-            StatusSection::Resources => format_resources(summary, clock, paint),
-            StatusSection::Jobs if summary.jobs.is_empty() => String::new(),
+            StatusSection::Cluster => headline(summary, detail, paint),
+            StatusSection::Problems if summary.problems.is_empty() => String::new(),
+            StatusSection::Problems => summary
+                .problems
+                .iter()
+                .fold("\n".to_owned(), |all, it| all + &format_problem(summary, it, detail, clock, paint)),
+            StatusSection::Nodes => format_nodes(summary, detail, clock, paint),
+            StatusSection::Resources => format_resources(summary, detail, clock, paint),
+            StatusSection::Failures if detail < Detail::Full => String::new(),
+            StatusSection::Jobs if summary.jobs.is_empty() || detail == Detail::Dense => String::new(),
             StatusSection::Jobs => {
                 format!("\n{}\n{}", paint.text(Style::Head, "Jobs"), format_jobs(&summary.jobs, clock, paint))
             }
@@ -67,13 +106,13 @@ pub fn format_status(summary: &Summary, sections: &[StatusSection], clock: &Cloc
     out
 }
 
-fn format_nodes(summary: &Summary, clock: &Clock, paint: Paint) -> String {
+fn format_nodes(summary: &Summary, detail: Detail, clock: &Clock, paint: Paint) -> String {
     let names = max_width(summary.nodes.iter().map(|node| node.name.as_str()), 8, MAX_NAME_WIDTH);
-    let lines = summary.nodes.iter().map(|node| node_line(node, names, summary, clock, paint));
+    let lines = summary.nodes.iter().map(|node| node_line(node, names, summary, detail, clock, paint));
     format!("\n{}\n{}", paint.text(Style::Head, "Nodes"), lines.collect::<String>())
 }
 
-fn headline(summary: &Summary, paint: Paint) -> String {
+fn headline(summary: &Summary, detail: Detail, paint: Paint) -> String {
     let dc = summary.dc.as_ref().map_or("none yet", |node| node.as_str());
     let facts = format!("DC {dc}, configuration {}", summary.revision);
     let mut out = wrap(&format!("{}: ", clean(&summary.cluster)), &facts);
@@ -83,7 +122,9 @@ fn headline(summary: &Summary, paint: Paint) -> String {
     let text = wrap("", &describe_quorum(&summary.quorum));
     out.push_str(&paint.text(style, text.trim_end()));
     out.push('\n');
-    out.push_str(&wrap("", &capitalize(&summary.activity.to_string())));
+    if detail > Detail::Dense || summary.problems.is_empty() {
+        out.push_str(&wrap("", &capitalize(&summary.activity.to_string())));
+    }
     out.extend(summary.procedures.iter().map(|text| wrap("Planned work: ", text)));
     if summary.upgradable {
         out.push_str(&wrap("", "All nodes run a new release. To use all its features: paceline cluster upgrade"));
@@ -116,57 +157,21 @@ pub(crate) fn describe_quorum(quorum: &Quorum) -> String {
     }
 }
 
-/// Formats pending fencing, the services that are down, and the risks.
-fn format_risks(summary: &Summary, paint: Paint) -> String {
-    let mut out = String::new();
-    for fencing in &summary.fencing {
-        let node = &fencing.node;
-        let failing = fencing.failed_attempts > 0;
-        let (style, head) = match failing {
-            true => (Style::Bad, format!("FENCING OF {node} FAILS")),
-            false => (Style::Warn, format!("FENCING {node}")),
-        };
-        let mut text = wrap("!! ", &format!("{head}: {}", fencing.reason));
-        if failing {
-            let tries = format_count(fencing.failed_attempts as usize, "failed attempt");
-            let last = fencing.last_failure.as_deref().unwrap_or("no reason given");
-            text.push_str(&wrap("   ", &format!("{tries}, the last one: {last}")));
-            text.extend(fencing.next_attempt_ms.map(|_| wrap("   ", "The cluster keeps trying.")));
-            text.push_str(&wrap(
-                "   ",
-                "Resources that may still run on this node are not started on other nodes until it is confirmed off.",
-            ));
-            text.push_str(&wrap("   ", &format!("If you know that the node is off: paceline fencing confirm {node}")));
+/// Formats a problem: effect and cause, the reaction of the cluster, and the remedy. A command is not wrapped.
+fn format_problem(summary: &Summary, problem: &Problem, detail: Detail, clock: &Clock, paint: Paint) -> String {
+    let (mark, style) = if problem.severity == Severity::Critical { ("!! ", Style::Bad) } else { ("!  ", Style::Warn) };
+    let mut out = paint_lines(paint, style, &wrap(mark, &problem.describe(clock.now_ms())));
+    let more = problem.details.iter().filter(|_| detail == Detail::Full);
+    for text in [&problem.reaction].into_iter().chain(more).filter(|it| !it.is_empty()) {
+        out.push_str(&wrap("   ", &summary.sentence(text)));
+    }
+    out.extend(problem.remedy.as_ref().map(|it| match (wrap("   ", &it.to_string()), &it.command) {
+        (text, Some(command)) if !text.contains(command) => {
+            format!("{}   {}\n", wrap("   ", &format!("{}:", it.advice)), clean(command))
         }
-        out.push_str(&paint_lines(paint, style, &text));
-    }
-    let (left, down): (Vec<_>, Vec<_>) =
-        down_resources(summary.resources.iter()).into_iter().partition(|it| left_running_on(summary, it).is_some());
-    let state = if summary.quorum.quorate { "failed or down" } else { "failed, or not running in this partition" };
-    for (state, all) in [(state, down), ("may be down", left)].iter().filter(|(_, all)| !all.is_empty()) {
-        let names = join_names(all.iter().map(|it| &it.name));
-        let has_failed =
-            |name: &&ResourceId| summary.failures.iter().any(|it| it.resource.base_name() == name.as_str());
-        let cause = all.iter().map(|it| &it.name).find(has_failed).unwrap_or(&all[0].name);
-        let text = format!("{state}: {names}. To see why: paceline explain {cause}");
-        out.push_str(&paint_lines(paint, Style::Bad, &wrap("!  ", &text)));
-    }
-    for resource in summary.resources.iter().filter(|it| it.is_serving() && it.planned.len() < it.wanted.instances) {
-        let name = &resource.name;
-        let text =
-            describe_shortage(resource).map(|text| format!("{name} {text}. To see why: paceline explain {name}"));
-        out.extend(text.map(|text| paint_lines(paint, Style::Warn, &wrap("!  ", &text))));
-    }
-    for resource in summary.resources.iter().filter(|it| it.state == ResourceCondition::Degraded) {
-        out.push_str(&paint_lines(paint, Style::Warn, &wrap("!  ", &format!("{} is degraded", resource.name))));
-    }
-    for risk in &summary.risks {
-        out.push_str(&paint_lines(paint, Style::Warn, &wrap("!  ", &risk.text)));
-    }
-    if !summary.quorum.quorate {
-        out.push_str(&wrap("   ", "For the missing votes, and how to get them: paceline quorum status"));
-    }
-    if out.is_empty() { out } else { format!("\n{out}") }
+        (text, _) => text,
+    }));
+    out
 }
 
 /// Returns the style of a node's state.
@@ -184,7 +189,14 @@ fn node_style(state: NodeCondition) -> Style {
     }
 }
 
-fn node_line(node: &NodeSummary, names: usize, summary: &Summary, clock: &Clock, paint: Paint) -> String {
+fn node_line(
+    node: &NodeSummary,
+    names: usize,
+    summary: &Summary,
+    detail: Detail,
+    clock: &Clock,
+    paint: Paint,
+) -> String {
     let age = node.fenced_ms.map(|it| format!("for {}", clock.age(it)));
     let mut marks = Vec::from_iter(age.as_deref());
     // The release is shown only while the nodes have different ones.
@@ -209,11 +221,12 @@ fn node_line(node: &NodeSummary, names: usize, summary: &Summary, clock: &Clock,
         paint.text(node_style(node.state), &cell(state, 11)),
         marks.join(", ")
     );
-    let note = node.note.as_ref().map(|note| wrap("    -> ", note)).unwrap_or_default();
+    let note = node.note.as_ref().filter(|_| detail == Detail::Full || node.state.is_member());
+    let note = note.map(|note| wrap("    -> ", note)).unwrap_or_default();
     format!("{}\n{note}", line.trim_end())
 }
 
-fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
+fn format_resources(summary: &Summary, detail: Detail, clock: &Clock, paint: Paint) -> String {
     let mut out = format!("\n{}\n", paint.text(Style::Head, "Resources"));
     if summary.resources.is_empty() {
         out.push_str("  none; to add some: paceline apply FILE\n");
@@ -241,18 +254,20 @@ fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
         0 => 0,
         width => width + 2,
     };
-    let mut around = (&None, &None);
+    let explained = summary.problems.iter().filter(|_| detail < Detail::Full).flat_map(|it| &it.resources);
+    let (explained, mut around) = (std::collections::BTreeSet::from_iter(explained), (&None, &None));
     for (((resource, place), age), (style, state)) in resources.into_iter().zip(&places).zip(&ages).zip(states) {
         if (&resource.group, &resource.clone) != around {
             around = (&resource.group, &resource.clone);
             match around {
                 (Some(group), Some(clone)) => out.push_str(&format!("  {clone} (clone of the group {group})\n")),
                 (Some(group), None) => out.push_str(&format!("  {group} (group)\n")),
-                (None, Some(clone)) => out.push_str(&format!("  {clone} (clone)\n")),
-                (None, None) => {}
+                (None, Some(clone)) if detail > Detail::Dense => out.push_str(&format!("  {clone} (clone)\n")),
+                (None, _) => {}
             }
         }
-        let indent = if around == (&None, &None) { "  " } else { "    " };
+        let has_heading = resource.group.is_some() || resource.clone.is_some() && detail > Detail::Dense;
+        let indent = if has_heading { "    " } else { "  " };
         let width = names + 2 - indent.len();
         let used = 2 + names + 2 + state_width + 2 + place_width + 2 + age_width;
         let agent = if resource.managed { resource.agent.clone() } else { format!("UNMANAGED, {}", resource.agent) };
@@ -275,7 +290,7 @@ fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
                 wrap(&format!("{indent}  -> "), &format!("{doubt}ACTIVE MORE THAN ONCE: on {}", nodes.join(" and ")));
             out.push_str(&paint_lines(paint, Style::Bad, &text));
         }
-        if let Some(note) = &resource.note {
+        if let Some(note) = resource.note.as_ref().filter(|_| !explained.contains(&resource.name)) {
             out.push_str(&wrap(&format!("{indent}  -> "), note));
         }
     }

@@ -12,8 +12,8 @@ use api::control::{
     QuorumSetting, RingReport,
 };
 use api::event::{Event, EventKind, ServiceChange};
-use api::health::Health;
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use api::summary::*;
 use api::{Author, ForcedQuorum, JobEnd, JobRun, Revision};
 use client::Paint;
@@ -97,6 +97,7 @@ fn healthy() -> Summary {
     let online = |name: &str| NodeSummary {
         lost_incarnation: None,
         fenced_ms: None,
+        is_restarting: false,
         name: node(name),
         state: NodeCondition::Online,
         is_remote: false,
@@ -129,11 +130,13 @@ fn healthy() -> Summary {
         protections: Vec::new(),
         failures: Vec::new(),
         risks: Vec::new(),
+        problems: Vec::new(),
     }
 }
 
 fn shown(summary: &Summary) -> String {
-    status::format_status(summary, &StatusSection::ALL, &Clock::fixed(NOW), Paint(false))
+    let summary = examples::with_problems(summary.clone(), NOW);
+    status::format_status(&summary, &StatusSection::ALL, &Clock::fixed(NOW), Paint(false))
 }
 
 #[test]
@@ -159,7 +162,7 @@ fn a_cluster_in_trouble_says_so_first_and_what_to_do() {
         ),
     }];
     let text = "alpha has no fence device: if it is lost, its resources cannot be started elsewhere";
-    summary.risks = vec![Risk::new(RiskKind::Fencing, "alpha", text)];
+    summary.risks = vec![Risk::new(ProblemKind::Fencing, "alpha", text)];
     summary.resources[1].state = ResourceCondition::Failed;
     summary.resources[1].note =
         Some("monitor failed 3 times on alpha (migration-threshold 3), and no other node may run it".to_owned());
@@ -173,6 +176,9 @@ fn a_cluster_in_trouble_says_so_first_and_what_to_do() {
         last: "monitor timed out: no answer from the network interface eth0 after 20 s".to_owned(),
         wall_ms: NOW - 63_000,
         is_over: false,
+        is_lasting: true,
+        is_crash_loop: false,
+        is_retried: false,
         log: Vec::new(),
         log_command: None,
     }];
@@ -185,29 +191,41 @@ fn a_cluster_in_trouble_says_so_first_and_what_to_do() {
 
 #[test]
 fn health_is_one_line_with_the_worst_first() {
+    let line = |summary: &Summary| health::format_health(&examples::with_problems(summary.clone(), NOW), NOW);
     let mut summary = healthy();
-    let (verdict, line) = health::check_health(&summary);
-    assert_eq!(
-        (verdict, line.as_str()),
-        (Health::Ok, "OK web: 3 of 3 nodes online, 4 of 4 resources up | nodes=3;;;0;3 resources=4;;;0;4")
-    );
+    assert_eq!(line(&summary), "OK web: 3 of 3 nodes online, 4 of 4 resources up | nodes=3;;;0;3 resources=4;;;0;4");
     summary.nodes[2].state = NodeCondition::Offline;
-    let (verdict, line) = health::check_health(&summary);
-    assert_eq!(verdict, Health::Warning, "{line}");
+    let warning = "WARNING web: gamma is offline | ";
+    assert!(line(&summary).starts_with(warning), "{}", line(&summary));
     summary.resources[3] = resource("backup", None, ResourceCondition::Stopped, &[]);
-    assert_eq!(health::check_health(&summary).0, Health::Warning, "stopped by an operator");
+    assert!(line(&summary).starts_with(warning), "stopped by an operator");
     summary.resources[3].note = Some("no node | may run it".to_owned());
     summary.resources[3].disabled = true;
-    assert_eq!(health::check_health(&summary).0, Health::Warning, "stopped by an operator");
+    assert!(line(&summary).starts_with(warning), "stopped by an operator");
     (summary.resources[3].disabled, summary.resources[3].intended) = (false, true);
-    assert_eq!(health::check_health(&summary).0, Health::Warning, "another site has its ticket");
+    assert!(line(&summary).starts_with(warning), "another site has its ticket");
     summary.resources[3].intended = false;
-    let (verdict, line) = health::check_health(&summary);
-    assert_eq!(verdict, Health::Critical);
-    assert!(
-        line.starts_with("CRITICAL web: backup is down (no node / may run it); node gamma is offline | "),
-        "{line}"
-    );
+    let expected = "CRITICAL web: backup is down: no node / may run it (and 1 other problem) | ";
+    assert!(line(&summary).starts_with(expected), "{}", line(&summary));
+    summary.resources[3].note = Some("long ".repeat(200));
+    assert!(line(&summary).len() < 230);
+}
+
+#[test]
+fn the_brief_status_fits_and_has_each_cause_once() {
+    for (status, cause) in [
+        (examples::fencing_fails(), "no reply"),
+        (examples::cannot_start("bad directive"), "directive"),
+        (examples::no_quorum(), "does not reach"),
+    ] {
+        let summary = examples::with_problems(serde_json::from_value(status).unwrap(), examples::NOW);
+        let text = status::format_brief_status(&summary, &examples::clock(), Paint(false));
+        let words = Vec::from_iter(text.split_whitespace()).join(" ");
+        assert!(
+            summary.problems.len() == 1 && text.lines().count() <= 24 && words.matches(cause).count() == 1,
+            "{text}"
+        );
+    }
 }
 
 #[test]

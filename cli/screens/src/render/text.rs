@@ -40,15 +40,6 @@ pub fn clean(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
 
-/// Capitalizes the first letter of a text.
-pub(crate) fn capitalize(text: &str) -> String {
-    let mut characters = text.chars();
-    match characters.next() {
-        Some(first) => first.to_uppercase().collect::<String>() + characters.as_str(),
-        None => String::new(),
-    }
-}
-
 /// Pads `text` with spaces to `width` columns, or cuts it with an ellipsis.
 pub fn cell(text: &str, width: usize) -> String {
     let text = clean(text);

@@ -91,25 +91,6 @@ impl Clock {
     }
 }
 
-/// Formats a duration: "320 ms", "1.4 s", "75 s".
-pub fn format_span(span: Duration) -> String {
-    match span.as_millis() {
-        ms @ ..1000 => format!("{ms} ms"),
-        ms @ ..10_000 => format!("{}.{} s", ms / 1000, ms % 1000 / 100),
-        ms => format!("{} s", ms / 1000),
-    }
-}
-
-/// Like [`format_span`], with larger units for a long duration: "2 min 4 s", "5 h 10 min", "3 days".
-pub(crate) fn format_long_span(span: Duration) -> String {
-    match span.as_secs() {
-        ..60 => format_span(span),
-        s @ ..3600 => format!("{} min {} s", s / 60, s % 60),
-        s @ ..172_800 => format!("{} h {} min", s / 3600, s % 3600 / 60),
-        s => format!("{} days", s / 86_400),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -129,6 +110,6 @@ mod tests {
         }
         assert_eq!(clock.ago(now + 60_000), "in the future: clocks differ");
         assert!(!clock.moment(u64::MAX).is_empty());
-        assert_eq!(format_span(Duration::from_millis(1450)), "1.4 s");
+        assert_eq!(api::format_span(Duration::from_millis(1450)), "1.4 s");
     }
 }

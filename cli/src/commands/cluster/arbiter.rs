@@ -3,7 +3,7 @@
 use super::join::parse_document;
 use crate::commands::Context;
 use api::control::ControlRequest;
-use api::risk::RiskKind;
+use api::problem::ProblemKind;
 use api::summary::Summary;
 use client::Failure;
 use membership_io::JoinReply;
@@ -42,7 +42,7 @@ pub(super) fn add(address: &str, fingerprint: &[u8; 32], context: &Context<'_>) 
     let began = Instant::now();
     while began.elapsed() < VOTE_TIMEOUT {
         let Summary { quorum, risks, .. } = client.request_status()?;
-        let is_reached = began.elapsed() > REPORT_TIME && risks.iter().all(|it| it.kind != RiskKind::Arbiter);
+        let is_reached = began.elapsed() > REPORT_TIME && risks.iter().all(|it| it.kind != ProblemKind::Arbiter);
         if is_reached && quorum.next.is_none() && quorum.external.is_some_and(|it| it.granted == Some(true)) {
             context.output.line("the arbiter votes for this cluster");
             return Ok(());

@@ -5,7 +5,7 @@ use crate::commands::run_options::{RunOptions, always_waits, never_asks};
 use crate::commands::settle::ExpectedResult;
 use api::control::{CertificateReport, ControlRequest, KeyChange, KeysReport, Revocation};
 use api::join_names;
-use api::risk::RiskKind;
+use api::problem::ProblemKind;
 use client::{Client, Failure, request_dry_run, wall_ms};
 use config::NodeId;
 use membership_io::{Authority, IdentityError};
@@ -312,7 +312,7 @@ pub(super) fn expect_accepted(node: &NodeId, client: &mut Client) -> Result<bool
             }
             Ok(status) => {
                 if let Some(risk) =
-                    status.risks.iter().find(|it| it.kind == RiskKind::Certificate && it.subject == node.as_str())
+                    status.risks.iter().find(|it| it.kind == ProblemKind::Certificate && it.subject == node.as_str())
                 {
                     return Err(Failure::refused("the backup is outdated").because(&risk.text));
                 }

@@ -198,18 +198,25 @@ fn is_more_complete(one: &Incident, other: &Incident) -> bool {
     (shared_step_count(one), seen_stops(one), ends_earlier) > (shared_step_count(other), seen_stops(other), false)
 }
 
-/// Removes outages that lie within one of an earlier incident: their node has joined while the service was down.
+/// Removes outages that lie within one of another incident: their node has joined while the service was down.
 fn remove_repeated_outages(all: &mut [Incident]) {
-    let mut last: BTreeMap<ResourceId, (Option<NodeId>, Range<u64>)> = BTreeMap::new();
-    for Incident { wall_ms, outages, reported_by, .. } in all {
+    let period = |wall_ms: u64, it: &super::IncidentOutage| {
+        let begin = wall_ms.saturating_add(it.after_ms);
+        begin..begin.saturating_add(it.down_ms.unwrap_or(u64::MAX))
+    };
+    let mut known: BTreeMap<ResourceId, Vec<(usize, Option<NodeId>, Range<u64>)>> = BTreeMap::new();
+    for (at, Incident { wall_ms, outages, reported_by, .. }) in all.iter().enumerate() {
+        for it in outages {
+            known.entry(it.service.clone()).or_default().push((at, reported_by.clone(), period(*wall_ms, it)));
+        }
+    }
+    for (at, Incident { wall_ms, outages, reported_by, .. }) in all.iter_mut().enumerate() {
         outages.retain(|it| {
-            let begin = wall_ms.saturating_add(it.after_ms);
-            let period = begin..begin.saturating_add(it.down_ms.unwrap_or(u64::MAX));
-            let is_repeated = last.get(&it.service).is_some_and(|(node, known)| {
-                node != reported_by && known.contains(&begin) && known.end.abs_diff(period.end) <= MAX_DIFFERENCE_MS
-            });
-            last.extend((!is_repeated).then(|| (it.service.clone(), (reported_by.clone(), period))));
-            !is_repeated
+            let own = period(*wall_ms, it);
+            !known[&it.service].iter().any(|(other, node, period)| {
+                let is_within = period.contains(&own.start) && period.end.abs_diff(own.end) <= MAX_DIFFERENCE_MS;
+                node != reported_by && is_within && (period.start, *other) < (own.start, at)
+            })
         });
     }
 }

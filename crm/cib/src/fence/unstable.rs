@@ -4,7 +4,8 @@
 
 use crate::{ChangeNews, Cib, Fencing, Status};
 use api::OverrideEdit;
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use config::{NodeId, NodeMode, format_duration};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -45,11 +46,11 @@ impl<'c> Fencing<'c> {
             let link = addresses.map_or_else(String::new, |addresses| format!(" ({addresses})"));
             let text = format!(
                 "{node} was lost {count} times in a row: check its host and its link{link}. It is the last choice for \
-                 services until it has stayed online for {}; to end this now",
+                 services until it has stayed online for {}",
                 format_duration(time)
             );
-            Risk::new(RiskKind::Link, format!("losses of {node}"), text)
-                .with_remedy(format!("paceline node online {node}"))
+            Risk::new(ProblemKind::Link, format!("losses of {node}"), text)
+                .with_remedy("To end this now", format!("paceline node online {node}"))
         })
     }
 }

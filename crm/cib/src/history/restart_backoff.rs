@@ -70,6 +70,12 @@ impl FailureSeries {
         Duration::from_millis(wall_ms.abs_diff(self.last_wall_ms)) > delay.min(MAX_RETURN_DELAY)
     }
 
+    /// Returns `true` if the series is long enough for the resource to try another node.
+    #[must_use]
+    pub fn is_crash_loop(&self) -> bool {
+        self.count >= CRASH_LOOP
+    }
+
     /// Returns `true` from a failure until the next successful start or promotion.
     #[must_use]
     pub fn awaits_recovery(&self) -> bool {
@@ -153,7 +159,7 @@ impl crate::Cib {
             return self.retries_start(id).then_some(Role::Started);
         }
         let last = history.failures.iter().max_by_key(|it| it.last_wall_ms);
-        let key = last.filter(|_| history.setbacks.count >= CRASH_LOOP)?.key;
+        let key = last.filter(|_| history.setbacks.is_crash_loop())?.key;
         let options = self.cluster().operation_options(id, key.name, key.interval.unwrap_or_default());
         let role = if key.name == OperationName::Promote || options.role == Some(Role::Promoted) {
             (!history.is_promoted() || history.is_left_down()).then_some(Role::Promoted)

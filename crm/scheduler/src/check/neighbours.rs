@@ -40,7 +40,9 @@ fn describe_disturbance(facts: &Facts<'_>, failed: ResourceIx, node: NodeIx) -> 
     let mut stops: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for action in schedule.actions.iter().filter(|it| it.calls_agent(OperationName::Stop)) {
         let (Some(resource), Some(on)) = (&action.resource, &action.node) else { continue };
-        if on != node {
+        // The restart of a single resource is what its order asks for.
+        let is_cloned = facts.resource_named(base(resource)).is_none_or(|it| facts.clone_of(it).is_some());
+        if on != node && is_cloned {
             stops.entry(base(resource)).or_default().insert(on);
         }
     }

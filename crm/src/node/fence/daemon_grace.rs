@@ -61,9 +61,9 @@ impl ExpectedReturns {
         matches!(change, MemberChange::Lost(node) if self.returning.get(node).is_some_and(|it| it.is_announced))
     }
 
-    /// Returns `true` while a daemon that an operator restarts may still return.
-    pub(crate) fn has_planned_restart(&self) -> bool {
-        self.returning.values().any(|it| it.is_announced)
+    /// Returns the nodes whose daemon an operator restarts, and that may still return.
+    pub(crate) fn planned_restarts(&self) -> impl Iterator<Item = &NodeId> {
+        self.returning.iter().filter(|(_, it)| it.is_announced).map(|(node, _)| node)
     }
 
     /// Returns the daemons that an operator has restarted, and that have not returned in time.

@@ -49,6 +49,11 @@ impl Journal {
         self.events.back().map_or(0, |last| last.number + 1).max(self.steady_ms(now))
     }
 
+    /// Returns the events, unless some after this time were dropped. The time is in milliseconds since 1970.
+    pub(crate) fn events_since(&self, wall_ms: u64) -> Option<impl DoubleEndedIterator<Item = &Event> + Clone> {
+        (self.events.len() < MAX_EVENTS || self.events.front()?.wall_ms < wall_ms).then(|| self.events.iter())
+    }
+
     /// Keeps an event, and sends it to the log and to followers.
     pub(crate) fn add_event(&mut self, event: Event, effects: &mut Vec<Effect>) {
         for (client, _) in self.followers.iter().filter(|(_, query)| query.matches(&event)) {

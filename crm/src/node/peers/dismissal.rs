@@ -7,7 +7,8 @@
 use crate::node::{Effect, Member};
 use crate::shell::Moment;
 use api::event::EventKind;
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use cib::Generation;
 use config::NodeId;
 use std::collections::BTreeMap;
@@ -51,9 +52,10 @@ pub(crate) fn dismissal_risk(member: &Member) -> Option<Risk> {
     member.controller.is_dismissed().then(|| {
         let text = format!(
             "{me} was removed from the cluster: do not restore a backup here. If quorum was forced \
-             without {me}, the cluster may lack the last changes in `paceline config log`. Save what you need, then run \
-             on {me}"
+             without {me}, the cluster may lack the last changes in `paceline config log`"
         );
-        Risk::new(RiskKind::Quorum, format!("removed {me}"), text).with_remedy("paceline cluster destroy")
+        Risk::new(ProblemKind::Quorum, format!("removed {me}"), text)
+            .with_remedy(format!("Save what you need, then run on {me}"), "paceline cluster destroy")
+            .losing_data()
     })
 }

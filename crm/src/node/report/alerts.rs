@@ -9,7 +9,8 @@ use crate::shell::Moment;
 use api::AttributeTarget;
 use api::alert::{self, PACEMAKER_VERSION, Variables};
 use api::event::EventKind;
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use cib::{ChangeNews, MemberChange};
 use config::{Alert, AlertId, AlertKind, NodeId};
 use fencing::HistoryEntry;
@@ -27,12 +28,16 @@ const MAX_QUEUED: usize = 500;
 /// Value of `CRM_alert_task` for fencing.
 const FENCING_TASK: &str = "st_notify_fence";
 
+/// Message about a problem: the alert, and `false` if the message closes it.
+pub(super) type ProblemMessage = (alert::OpenAlert, bool);
+
 /// Call of an alert program.
 #[derive(Debug)]
 struct AlertCall {
     alert: Alert,
     /// Empty if the alert has no recipients.
     recipient: String,
+    message: Option<ProblemMessage>,
 }
 
 /// Calls of alert programs on this node.
@@ -140,14 +145,21 @@ impl Alerts {
         }
     }
 
-    /// Calls alert programs for a new risk, if this node is DC.
-    pub(crate) fn on_risk(&mut self, member: &mut Member, now: Moment, risk: &Risk) {
-        // An alert about a failing alert would fail, too, and cause the next one.
-        if member.is_dc() && risk.kind != RiskKind::Alert {
-            let about = vec![("desc", risk.text.clone()), ("risk", risk.kind.as_str().to_owned())];
-            let me = member.me.clone();
-            self.queue_alerts(member, now, AlertKind::Risk, &me, about);
-        }
+    /// Queues a message about a problem. [`Alerts::on_done`] returns `message` at the end of the call.
+    pub(super) fn send_message(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        alert: &Alert,
+        recipient: &str,
+        about: Variables,
+        message: ProblemMessage,
+    ) {
+        let variables = self.complete_variables(now, AlertKind::Problem, &member.me, about);
+        let invocation = alert::alert_invocation(alert, recipient, &variables, &self.directories);
+        let call = AlertCall { alert: alert.clone(), recipient: recipient.to_owned(), message: Some(message) };
+        self.waiting.push_front((call, invocation));
+        self.start_alerts(member);
     }
 
     /// Queues a call of every alert program that is configured for this event.
@@ -159,9 +171,25 @@ impl Alerts {
                 attribute.as_ref().is_none_or(|name| alert.attributes.is_empty() || alert.attributes.contains(name));
             alert.on.contains(&kind) && is_named
         };
+        let variables = self.complete_variables(now, kind, node, about);
+        for alert in config.alerts.values().filter(is_wanted) {
+            for recipient in alert.called_for() {
+                if self.waiting.iter().filter(|(it, _)| it.alert.name == alert.name).count() >= MAX_QUEUED {
+                    self.drop_alert(member, now, alert);
+                    continue;
+                }
+                let invocation = alert::alert_invocation(alert, recipient, &variables, &self.directories);
+                let call = AlertCall { alert: alert.clone(), recipient: recipient.to_owned(), message: None };
+                self.waiting.push_back((call, invocation));
+            }
+        }
+        self.start_alerts(member);
+    }
+
+    /// Adds the variables that each call has.
+    fn complete_variables(&mut self, now: Moment, kind: AlertKind, node: &NodeId, mut about: Variables) -> Variables {
         self.sequence += 1;
-        let mut variables = about;
-        variables.extend([
+        about.extend([
             ("kind", kind.as_str().to_owned()),
             ("node", node.to_string()),
             ("node_sequence", self.sequence.to_string()),
@@ -170,19 +198,7 @@ impl Alerts {
             ("timestamp_usec", (now.wall_ms % 1_000 * 1_000).to_string()),
             ("version", PACEMAKER_VERSION.to_owned()),
         ]);
-        for alert in config.alerts.values().filter(is_wanted) {
-            let nobody = [String::new()];
-            let recipients = if alert.recipients.is_empty() { &nobody[..] } else { &alert.recipients[..] };
-            for recipient in recipients {
-                if self.waiting.iter().filter(|(it, _)| it.alert.name == alert.name).count() >= MAX_QUEUED {
-                    self.drop_alert(member, now, alert);
-                    continue;
-                }
-                let invocation = alert::alert_invocation(alert, recipient, &variables, &self.directories);
-                self.waiting.push_back((AlertCall { alert: alert.clone(), recipient: recipient.clone() }, invocation));
-            }
-        }
-        self.start_alerts(member);
+        about
     }
 
     fn drop_alert(&mut self, member: &mut Member, now: Moment, alert: &Alert) {
@@ -217,9 +233,9 @@ impl Alerts {
     pub(crate) fn risks(&self, member: &Member) -> Vec<Risk> {
         let me = &member.me;
         let describe = |(name, why): (&AlertId, &String)| {
-            let text = format!("alert {name} fails on {me}, so its recipients miss events: {why}. To test it there");
-            Risk::new(RiskKind::Alert, format!("{name} on {me}"), text)
-                .with_remedy(format!("paceline alert test {name}"))
+            let text = format!("alert {name} fails on {me}, so its recipients miss events: {why}");
+            Risk::new(ProblemKind::Alert, format!("{name} on {me}"), text)
+                .with_remedy("To test it there", format!("paceline alert test {name}"))
         };
         let failures = self.failing.iter().filter_map(|(name, reasons)| {
             let recipients = &member.cib().config.alerts.get(name)?.recipients;
@@ -230,15 +246,15 @@ impl Alerts {
         failures.map(describe).collect()
     }
 
-    /// Handles the end of an alert program.
+    /// Handles the end of an alert program. Returns its message about a problem, and `true` if that has arrived.
     pub(crate) fn on_done(
         &mut self,
         member: &mut Member,
         now: Moment,
         invocation: InvocationId,
         finished: &InvocationResult,
-    ) {
-        let Some(AlertCall { alert, recipient }) = self.running.remove(&invocation) else { return };
+    ) -> Option<(ProblemMessage, bool)> {
+        let AlertCall { alert, recipient, message } = self.running.remove(&invocation)?;
         let why = (finished.exit != Exit::Code(0)).then(|| {
             let words = alert::alert_error(&alert, finished).map(|words| format!(": {words}"));
             format!("{}{}", finished.exit, words.unwrap_or_default())
@@ -251,6 +267,7 @@ impl Alerts {
         }
         member.moved = true;
         self.start_alerts(member);
+        Some((message?, finished.exit == Exit::Code(0)))
     }
 }
 

@@ -10,10 +10,11 @@ use crate::shell::Moment;
 use crate::summary::cluster_risks;
 use api::event::EventKind;
 use api::image::FoundImages;
-use api::risk::{HostProblem, ProblemKind, Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::{HostFault, HostProblem, Risk};
 use cib::{Activity, CibChange, Generation};
 use config::{NodeId, ResourceId, format_duration};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 /// Delay between a change and the comparison of the risks, so that passing conditions are not announced.
@@ -52,8 +53,8 @@ pub(crate) struct Risks {
     sent: Option<(u64, Vec<Risk>)>,
     /// Last announced list.
     announced: Vec<Risk>,
-    /// Nodes that were online at that time.
-    online: BTreeSet<NodeId>,
+    /// Beginnings of these risks and of the absences of nodes, by their keys. Milliseconds since 1970.
+    pub(crate) began_ms: BTreeMap<String, u64>,
     /// Time of the next comparison with `announced`.
     due: Option<Instant>,
 }
@@ -107,7 +108,7 @@ impl Risks {
 
     /// Handles the regular check of this host.
     pub(crate) fn on_host_problems(&mut self, member: &mut Member, mut problems: Vec<HostProblem>) {
-        let is_active_unit = |problem: &HostProblem| matches!(problem.kind, ProblemKind::ActiveUnit(_));
+        let is_active_unit = |problem: &HostProblem| matches!(problem.kind, HostFault::ActiveUnit(_));
         problems.retain(|problem| !is_active_unit(problem) || runs_only_elsewhere(member, &problem.resource));
         self.host = problems;
         member.moved = true;
@@ -139,22 +140,22 @@ impl Risks {
                 "{me} cannot write its state: {reason}. Without a majority of nodes that can, no change of the \
                  configuration is possible"
             );
-            risks.push(Risk::new(RiskKind::Disk, me, text));
+            risks.push(Risk::new(ProblemKind::Disk, me, text));
         }
-        risks.extend(stall.map(|reason| Risk::new(RiskKind::Leaving, me, reason)));
+        risks.extend(stall.map(|reason| Risk::new(ProblemKind::Leaving, me, reason)));
         if let Some(reason) = &self.ring_warning {
-            risks.push(Risk::new(RiskKind::Link, me, format!("{me}: {reason}")));
+            risks.push(Risk::new(ProblemKind::Link, me, format!("{me}: {reason}")));
         }
         risks.extend(self.missing_addresses.iter().map(|address| {
             let text = format!(
                 "{me}: address {address} is not assigned to the host (see `ip address`). The ring will use it once it \
                  is assigned"
             );
-            Risk::new(RiskKind::Address, address, text)
+            Risk::new(ProblemKind::Address, address, text)
         }));
         if let Some(reason) = self.arbiter.as_ref().filter(|_| member.cib().config.quorum.arbiter.is_some()) {
             let text = format!("{me} has no connection to the arbiter: {reason}");
-            risks.push(Risk::new(RiskKind::Arbiter, me, text));
+            risks.push(Risk::new(ProblemKind::Arbiter, me, text));
         }
         // Without `symmetric-cluster`, most resources need not run here.
         let may_run = |resource: &ResourceId| {
@@ -165,14 +166,14 @@ impl Risks {
         };
         let is_known = |problem: &&HostProblem| member.cib().config.resources.contains_key(&problem.resource);
         let matters =
-            |problem: &&HostProblem| matches!(problem.kind, ProblemKind::ActiveUnit(_)) || may_run(&problem.resource);
+            |problem: &&HostProblem| matches!(problem.kind, HostFault::ActiveUnit(_)) || may_run(&problem.resource);
         risks.extend(self.host.iter().filter(is_known).filter(matters).map(|problem| problem.to_risk(me)));
         risks.extend(alerts.risks(member));
         risks.extend(crate::node::peers::dismissal::dismissal_risk(member));
         if let Some(dc_state) = dc_state {
             risks.extend(self.clock_risks(member));
             let warnings = Some(dc_state.warned.join("; ")).filter(|warnings| !warnings.is_empty());
-            risks.extend(warnings.map(|text| Risk::new(RiskKind::Configuration, "", text)));
+            risks.extend(warnings.map(|text| Risk::new(ProblemKind::Configuration, "", text)));
         }
         risks
     }
@@ -193,10 +194,10 @@ impl Risks {
             let direction = if *clock > usual { "ahead of" } else { "behind" };
             let text = format!(
                 "the clock of {node} is {} {direction} that of {reference}: failures expire at wrong times there, and \
-                 logs do not match. Synchronise the clocks, for example with chrony",
+                 logs do not match",
                 format_duration(seconds)
             );
-            Risk::new(RiskKind::Clock, node, text)
+            Risk::new(ProblemKind::Clock, node, text).with_advice("Synchronise the clocks, for example with chrony")
         };
         wrong.map(describe).collect()
     }
@@ -220,51 +221,53 @@ impl Risks {
         member.controller.submit_change(CibChange::Risks { node, incarnation, risks: own, images, watchdog, wall_ms });
     }
 
-    /// Records an event for each risk that appeared or ended, and notifies alert programs if this node is the DC.
+    /// Records an event for each risk that appeared or ended. Returns `false` while the comparison is not due.
     pub(crate) fn announce(
         &mut self,
         member: &mut Member,
         now: Moment,
         own: Vec<Risk>,
         announcer: &Announcer,
-        alerts: &mut Alerts,
         returns: &ExpectedReturns,
-    ) {
+    ) -> bool {
         // A planned restart takes a vote away for seconds. Risks that outlast it are announced afterwards.
-        if member.controller.synced().is_none() || returns.has_planned_restart() {
+        if member.controller.synced().is_none() || returns.planned_restarts().next().is_some() {
             self.due = None;
-            return;
+            return false;
         }
         if *self.due.get_or_insert(now.at + ANNOUNCE_DELAY) > now.at {
-            return;
+            return false;
         }
         self.due = None;
         let risks = cluster_risks(member.cib(), member.quorum(), own, now.wall_ms);
         let before = std::mem::replace(&mut self.announced, risks.clone());
         let subject = |risk: &Risk| Some(risk.subject.clone()).filter(|subject| !subject.is_empty());
-        let online = member.cib().status.nodes.online().map(|(node, _)| node.clone()).collect();
+        let absent = member.cib().config.nodes.keys().filter(|it| member.cib().online_incarnation(it).is_none());
+        let absent = Vec::from_iter(absent.map(|it| ProblemKind::Node.key(it)));
         // The risks of a node end when it is lost, although nothing was repaired.
-        let end = match api::join_names(std::mem::replace(&mut self.online, online).difference(&self.online)).as_str() {
-            "" => "resolved".to_owned(),
-            gone => format!("no longer reported without {gone}"),
-        };
-        for risk in before.iter().filter(|old| !risks.iter().any(|risk| risk.is_same(old))) {
-            member.record_event(now, EventKind::Configuration, subject(risk), format!("{end}: {}", risk.text));
+        let has_lost_node = absent.iter().any(|key| !self.began_ms.contains_key(key));
+        let keys = risks.iter().map(|it| it.kind.key(&it.subject)).chain(absent);
+        self.began_ms = keys
+            .map(|key| (self.began_ms.get(&key).copied(), key))
+            .map(|(ms, key)| (key, ms.unwrap_or(now.wall_ms)))
+            .collect();
+        for risk in before.iter().filter(|old| !has_lost_node && !risks.iter().any(|risk| risk.is_same(old))) {
+            member.record_event(now, EventKind::Configuration, subject(risk), format!("resolved: {}", risk.text));
         }
         for risk in &risks {
             let known = before.iter().find(|old| risk.is_same(old));
             // Resources that run twice have an event at once.
             let has_event = announcer.has_announced_doubled(&risk.subject);
             // The description of a wrong clock changes all the time.
-            if known.is_none_or(|old| old.text != risk.text && risk.kind != RiskKind::Clock)
-                && !(risk.kind == RiskKind::RunsTwice && has_event)
+            if known.is_none_or(|old| old.text != risk.text && risk.kind != ProblemKind::Clock)
+                && !(risk.kind == ProblemKind::RunsTwice && has_event)
             {
-                member.record_event(now, EventKind::Alert, subject(risk), risk.text.clone());
-            }
-            if known.is_none() {
-                alerts.on_risk(member, now, risk);
+                let is_safe = risk.remedy.as_ref().is_none_or(|it| !it.can_lose_data);
+                let text = if is_safe { risk.to_string() } else { risk.text.clone() };
+                member.record_event(now, EventKind::Alert, subject(risk), text);
             }
         }
+        true
     }
 }
 

@@ -14,8 +14,8 @@ fn logged(cluster: &Cluster, kind: &str) -> Vec<(String, BTreeMap<String, String
 
 #[test]
 fn each_event_is_reported_once_to_each_recipient() {
-    let alert =
-        "[alerts.page]\nrun = \"/usr/local/bin/page\"\nrecipients = [\"ops\", \"boss\"]\nenv = { sender = \"ha\" }\n";
+    let alert = "[alerts.page]\nrun = \"/usr/local/bin/page\"\nrecipients = [\"ops\", \"boss\"]\nenv = { sender = \"ha\" }\n\
+         on = ['node', 'fencing', 'resource']\n";
     let mut cluster = Cluster::started(THREE, &(service("web") + alert));
     cluster.pass(Duration::from_secs(10));
     let operations = logged(&cluster, "resource").into_iter();
@@ -61,7 +61,7 @@ fn only_what_is_asked_for_is_reported() {
 #[test]
 fn a_planned_restart_raises_alerts_only_if_the_daemon_does_not_return() {
     for (names, returns) in [(THREE, true), (&THREE[..2], true), (THREE, false)] {
-        let mut cluster = Cluster::idle(names, "[alerts.page]\nrun = \"/bin/page\"\n");
+        let mut cluster = Cluster::idle(names, "[alerts.page]\nrun = \"/bin/page\"\non = ['node', 'problem']\n");
         cluster.pass(Duration::from_secs(10));
         cluster.alerts.clear();
         cluster.request("beta", ControlRequest::RestartDaemon { node: node("alpha"), wait: false });
@@ -74,7 +74,7 @@ fn a_planned_restart_raises_alerts_only_if_the_daemon_does_not_return() {
         }
         cluster.pass(Duration::from_secs(30));
         let is_lost = logged(&cluster, "node").iter().any(|(_, it)| it["CRM_alert_desc"] == "lost");
-        let risks = logged(&cluster, "risk");
+        let risks = logged(&cluster, "problem");
         assert_eq!((!is_lost, risks.is_empty()), (returns, returns), "{names:?}: {risks:?}");
     }
 }
@@ -82,13 +82,16 @@ fn a_planned_restart_raises_alerts_only_if_the_daemon_does_not_return() {
 #[test]
 fn a_recipient_that_works_does_not_hide_one_that_fails() {
     let tables = |recipients| {
-        format!("{}prefer.alpha = 9\n[alerts.page]\nrun = '/bin/page'\nrecipients = {recipients}\n", service("web"))
+        format!(
+            "{}prefer.alpha = 9\n[alerts.page]\nrun = '/bin/page'\non = ['resource']\nrecipients = {recipients}\n",
+            service("web")
+        )
     };
     let mut cluster = Cluster::idle(THREE, "");
     for (recipients, fails) in [("['broken', 'ops']", true), ("['ops']", false)] {
         cluster.change_file("alpha", &tables(recipients));
         cluster.pass(Duration::from_secs(10));
         let risks = cluster.summary("alpha").risks;
-        assert_eq!(risks.iter().any(|it| it.kind == api::risk::RiskKind::Alert), fails, "{risks:?}");
+        assert_eq!(risks.iter().any(|it| it.kind == api::problem::ProblemKind::Alert), fails, "{risks:?}");
     }
 }

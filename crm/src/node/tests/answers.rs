@@ -143,7 +143,7 @@ fn an_unmanaged_service_with_an_old_definition_is_not_as_requested() {
     assert!(api::ExpectedResult::All.differences(&before, &before).is_empty());
     cluster.change_file("beta", &(service("web") + "params.ip = 2\n"));
     assert!(api::ExpectedResult::All.differences(&before, &cluster.summary("beta"))[0].contains("old definition"));
-    assert!(api::health::sorted_problems(&cluster.summary("beta"))[0].text.contains("old definition"));
+    assert!(cluster.summary("beta").problems[0].title.contains("old definition"));
 }
 
 #[test]
@@ -206,7 +206,7 @@ fn all_answers_say_that_nothing_is_monitored_in_maintenance_mode() {
     cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance)));
     cluster.running.clear();
     cluster.pass(Duration::from_secs(100));
-    assert!(api::health::sorted_problems(&cluster.summary("beta"))[0].text.contains("not monitored"));
+    assert!(cluster.summary("beta").problems[0].title.contains("not monitored"));
     let response = cluster.ask("beta", node_mode("alpha", None).into_dry_run());
     assert!(matches!(&response, ControlResponse::Preview(it) if it.unmonitored.contains("web")), "{response:?}");
     cluster.change("beta", node_mode("alpha", None));

@@ -7,7 +7,7 @@ use crate::message::Message;
 use crate::node::Input;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
-use api::risk::RiskKind;
+use api::problem::ProblemKind;
 use api::summary::JobSummary;
 use api::{JobRun, OverrideEdit};
 use cib::{CibChange, JobChange, JobState, NextTime};
@@ -44,7 +44,7 @@ fn failure(run: &JobRun) -> Option<&str> {
 
 fn risks(cluster: &mut Cluster) -> Vec<String> {
     let risks = cluster.summary("beta").risks.into_iter();
-    risks.filter(|risk| risk.kind == RiskKind::Job).map(|risk| risk.text).collect()
+    risks.filter(|risk| risk.kind == ProblemKind::Job).map(|risk| risk.to_string()).collect()
 }
 
 fn run_now() -> ControlRequest {
@@ -163,7 +163,7 @@ fn an_interrupted_run_is_a_risk_and_is_not_repeated() {
     cluster.pass(MINUTE);
     let found = risks(&mut cluster);
     assert!(found.len() == 1 && found[0].contains("the daemon of alpha ended during the run"), "{found:?}");
-    assert!(found[0].contains("paceline job run backup"), "{found:?}");
+    assert!(found[0].contains("paceline job status backup"), "{found:?}");
     assert_eq!(cluster.job_runs.len(), 1);
     cluster.hanging.clear();
     assert!(cluster.change("gamma", run_now()));

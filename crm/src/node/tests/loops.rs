@@ -174,7 +174,7 @@ fn web_with_database(options: &str) -> Cluster {
 }
 
 fn problems(cluster: &mut Cluster) -> Vec<String> {
-    api::health::sorted_problems(&cluster.summary("beta")).into_iter().map(|it| it.text).collect()
+    cluster.summary("beta").problems.into_iter().map(|it| it.describe(0)).collect()
 }
 
 fn incidents(cluster: &Cluster) -> u64 {

@@ -388,7 +388,7 @@ fn what_stands_still_with_a_node_lost_in_maintenance_has_a_reason_and_a_way_out(
     assert_eq!(summary.resources[0].state, ResourceCondition::Blocked);
     let way_out = format!("paceline node online {place}");
     assert!(summary.resources[0].note.as_ref().is_some_and(|note| note.contains(&way_out)), "{summary:#?}");
-    assert!(summary.risks.iter().any(|risk| risk.text.contains(&way_out)), "{:?}", summary.risks);
+    assert!(summary.risks.iter().any(|risk| risk.to_string().contains(&way_out)), "{:?}", summary.risks);
     cluster.ask(rest[0], mode(None));
     cluster.pass(Duration::from_secs(60));
     assert!(cluster.place("web").is_some_and(|now| now != place), "the suggested command recovers the service");

@@ -3,7 +3,7 @@
 use super::THREE;
 use super::cluster::{Cluster, apply, file, node, node_mode, refusal, service};
 use api::control::{ControlRequest, RebootAction};
-use api::risk::RiskKind;
+use api::problem::ProblemKind;
 use api::{RebootStage, Reboots};
 use std::time::Duration;
 
@@ -68,7 +68,7 @@ fn hosts_reboot_one_after_the_other_and_the_dc_too() {
         assert_eq!(next_reboot(&mut cluster, names), None);
         assert_eq!(reboots(&cluster), Reboots::default());
         assert!(
-            cluster.fenced.is_empty() && cluster.summary("alpha").risks.iter().all(|it| it.kind != RiskKind::Reboot)
+            cluster.fenced.is_empty() && cluster.summary("alpha").risks.iter().all(|it| it.kind != ProblemKind::Reboot)
         );
     }
 }
@@ -85,7 +85,7 @@ fn a_failed_command_stops_the_reboots_until_an_operator_continues() {
     let problem = reboots(&cluster).problem.expect("the command failed");
     assert!(problem.contains(&format!("failed on {place}")) && !problem.contains("hunter2"), "{problem}");
     assert!(cluster.place("web").is_some_and(|now| now != place), "a half upgraded node must not run services");
-    let risk = |cluster: &mut Cluster| cluster.summary("alpha").risks.iter().any(|it| it.kind == RiskKind::Reboot);
+    let risk = |cluster: &mut Cluster| cluster.summary("alpha").risks.iter().any(|it| it.kind == ProblemKind::Reboot);
     assert!(risk(&mut cluster));
     assert!(refusal(cluster.ask("gamma", start(THREE, None))).contains("the reboots have stopped"));
 
@@ -132,7 +132,7 @@ fn only_one_node_has_the_permission_to_reboot() {
     cluster.rejoin("beta");
     cluster.pass(Duration::from_secs(30));
     assert!(matches!(reboots(&cluster).turn.unwrap().stage, RebootStage::Permitted { .. }));
-    let risk = |cluster: &mut Cluster| cluster.summary("alpha").risks.iter().any(|it| it.kind == RiskKind::Reboot);
+    let risk = |cluster: &mut Cluster| cluster.summary("alpha").risks.iter().any(|it| it.kind == ProblemKind::Reboot);
     assert!(!risk(&mut cluster));
     cluster.pass(Duration::from_secs(3600));
     assert!(risk(&mut cluster));

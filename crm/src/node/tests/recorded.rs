@@ -12,7 +12,8 @@ use crate::message::Message;
 use crate::node::Input;
 use crate::shell::Moment;
 use api::control::{ControlRequest, Revocation};
-use api::risk::{Risk, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::Risk;
 use api::{
     Attribute, AttributeTarget, Author, ForcedQuorum, JobEnd, OverrideEdit, RebootStage, RebootTurn, Reboots,
     TicketEdit,
@@ -214,7 +215,7 @@ fn record() -> String {
         cluster.pass(Duration::from_secs(2));
     }
     cluster.step(&node("alpha"), Input::Watchdog { armed: Some(Duration::from_secs(5)) });
-    cluster.step(&node("gamma"), Input::RingRisks(vec![Risk::new(RiskKind::Link, "alpha", "a link is down")]));
+    cluster.step(&node("gamma"), Input::RingRisks(vec![Risk::new(ProblemKind::Link, "alpha", "a link is down")]));
     cluster.failing.insert("check web".to_owned());
     cluster.pass(Duration::from_secs(12));
     cluster.failing.clear();
@@ -289,6 +290,18 @@ fn record() -> String {
             after: [(resource("all"), cib::RollOut::default())].into(),
         },
         CibChange::AwaitRestarts { node: gamma.clone(), targets: [].into() },
+        CibChange::Alerted {
+            alert: api::alert::OpenAlert {
+                recipient: 7,
+                key: "node/gamma".to_owned(),
+                kind: ProblemKind::Node,
+                subject: "gamma".to_owned(),
+                severity: api::problem::Severity::Critical,
+                handling: api::problem::Handling::Operator,
+                since_ms: 1000,
+            },
+            is_open: true,
+        },
         CibChange::Leaving { node: gamma.clone() },
         CibChange::Reboots {
             before: Box::default(),
@@ -298,7 +311,7 @@ fn record() -> String {
                     node: node("beta"),
                     stage: RebootStage::Emptying,
                     wall_ms: 7,
-                    known: vec![Risk::new(RiskKind::Link, "beta", "a link is down")],
+                    known: vec![Risk::new(ProblemKind::Link, "beta", "a link is down")],
                     unpromotable: Vec::new(),
                     jobs: Vec::new(),
                 }),

@@ -106,6 +106,9 @@ fn a_daemon_restarts_while_its_services_run() {
         cluster.pass(Duration::from_secs(10));
         assert!(cluster.replies.is_empty() && cluster.fenced.is_empty(), "{:?}", cluster.replies);
         assert!(cluster.logged(rest[0], EventKind::Lost).is_empty(), "a planned restart is not a failure");
+        let problems = cluster.summary(other).problems;
+        let is_planned = |it: &api::problem::Problem| it.title == format!("the daemon of {place} restarts");
+        assert!(names.len() == 2 || problems.len() == 1 && is_planned(&problems[0]), "{problems:#?}");
         let busy = ControlRequest::RestartDaemon { node: node(other), wait: false };
         assert!(refusal(cluster.ask(other, busy)).contains(&format!("the daemon of {place} is restarting")));
         cluster.boot(&place);

@@ -424,7 +424,7 @@ fn a_remote_node_that_only_the_given_up_nodes_knew_must_be_confirmed_as_off() {
         cluster.change("gamma", ControlRequest::apply(without.clone(), None));
         TWO.iter().for_each(|name| cluster.boot(name));
         run(&mut cluster, THREE);
-        let asks = cluster.summary("gamma").risks.iter().any(|risk| risk.text.contains("fencing confirm far"));
+        let asks = cluster.summary("gamma").risks.iter().any(|risk| risk.to_string().contains("fencing confirm far"));
         assert_eq!(asks, !was_known);
     }
 }

@@ -6,14 +6,15 @@ use crate::node::Input;
 use crate::remote::RemoteInput;
 use api::control::ControlRequest;
 use api::event::EventKind;
-use api::risk::{HostProblem, ProblemKind, RiskKind};
+use api::problem::ProblemKind;
+use api::risk::{HostFault, HostProblem};
 use api::{OverrideEdit, WatchdogCheck};
 use config::NodeMode;
 use std::time::Duration;
 
 /// Returns the texts of the risks of this kind that a node shows.
-fn shown(cluster: &mut Cluster, name: &str, kind: RiskKind) -> Vec<String> {
-    cluster.summary(name).risks.into_iter().filter(|risk| risk.kind == kind).map(|risk| risk.text).collect()
+fn shown(cluster: &mut Cluster, name: &str, kind: ProblemKind) -> Vec<String> {
+    cluster.summary(name).risks.into_iter().filter(|risk| risk.kind == kind).map(|risk| risk.to_string()).collect()
 }
 
 #[test]
@@ -25,7 +26,7 @@ fn a_full_disk_is_shown_by_every_member_until_there_is_room() {
     cluster.settle();
     cluster.pass(Duration::from_secs(2));
     for name in THREE {
-        let [disk] = &shown(&mut cluster, name, RiskKind::Disk)[..] else { panic!("{name} does not show one disk") };
+        let [disk] = &shown(&mut cluster, name, ProblemKind::Disk)[..] else { panic!("{name} does not show one disk") };
         assert!(disk.contains("beta cannot write its state: No space left on device"), "{disk}");
         assert!(cluster.logged(name, EventKind::Alert).iter().any(|text| text == disk), "{name} did not announce it");
     }
@@ -33,7 +34,7 @@ fn a_full_disk_is_shown_by_every_member_until_there_is_room() {
     cluster.settle();
     cluster.pass(Duration::from_secs(2));
     for name in THREE {
-        assert_eq!(shown(&mut cluster, name, RiskKind::Disk), Vec::<String>::new(), "{name}");
+        assert_eq!(shown(&mut cluster, name, ProblemKind::Disk), Vec::<String>::new(), "{name}");
         let ended = cluster.logged(name, EventKind::Configuration);
         assert!(ended.iter().any(|text| text.starts_with("resolved: beta cannot write")), "{name}: {ended:?}");
     }
@@ -50,13 +51,13 @@ fn the_loss_of_a_node_does_not_resolve_its_risks() {
     cluster.join(&[&["alpha", "gamma"]]);
     cluster.pass(Duration::from_secs(30));
     let ended = cluster.logged("alpha", EventKind::Configuration);
-    assert!(ended.iter().any(|it| it.starts_with("no longer reported without beta: beta cannot write")), "{ended:?}");
+    assert!(!ended.iter().any(|it| it.contains("beta cannot write")), "{ended:?}");
 }
 
 #[test]
 fn a_cluster_that_would_not_survive_the_next_failure_says_so() {
     let two = ["alpha", "beta"];
-    let next = |cluster: &mut Cluster| shown(cluster, "alpha", RiskKind::Quorum);
+    let next = |cluster: &mut Cluster| shown(cluster, "alpha", ProblemKind::Quorum);
     let mut pair = Cluster::new(&two, &file(&two, &service("web")));
     pair.join(&[&two]);
     pair.settle();
@@ -73,19 +74,22 @@ fn a_cluster_that_would_not_survive_the_next_failure_says_so() {
     cluster.join(&[&two]);
     cluster.settle();
     let [risk] = &next(&mut cluster)[..] else { panic!("two of three nodes are at risk") };
-    assert!(risk.ends_with("Start gamma: switch the host on, or run there: paceline cluster start"), "{risk}");
+    let [problem] = &cluster.summary("alpha").problems[..] else { panic!("the risk belongs to the missing node") };
+    assert!(problem.subject == "gamma" && problem.reaction.to_lowercase().starts_with(risk), "{problem:?}");
 }
 
 #[test]
 fn a_wrong_clock_is_shown_by_every_member() {
     let mut cluster = Cluster::started(THREE, &service("web"));
-    assert_eq!(shown(&mut cluster, "beta", RiskKind::Clock), Vec::<String>::new());
+    assert_eq!(shown(&mut cluster, "beta", ProblemKind::Clock), Vec::<String>::new());
     cluster.clocks_ahead.insert(node("gamma"), 3 * 3600 * 1000);
     cluster.step(&node("gamma"), Input::RingRisks(Vec::new()));
     cluster.settle();
     cluster.pass(Duration::from_secs(2));
     for name in THREE {
-        let [clock] = &shown(&mut cluster, name, RiskKind::Clock)[..] else { panic!("{name} does not show one clock") };
+        let [clock] = &shown(&mut cluster, name, ProblemKind::Clock)[..] else {
+            panic!("{name} does not show one clock")
+        };
         assert!(clock.contains("the clock of gamma is 3h ahead of that of"), "{clock}");
     }
 }
@@ -111,12 +115,14 @@ fn a_forgotten_override_is_a_risk_until_it_ends() {
     let ban = |banned| OverrideEdit::Ban { resource: resource("web"), node: node("gamma"), banned };
     cluster.ask("beta", ControlRequest::Override { edit: ban(true) });
     pass_and_check(&mut cluster, THREE, Duration::from_secs(10));
-    assert_eq!(shown(&mut cluster, "alpha", RiskKind::Override), Vec::<String>::new());
+    assert_eq!(shown(&mut cluster, "alpha", ProblemKind::Override), Vec::<String>::new());
     // A new view and a new DC keep the times.
     cluster.lose("alpha");
     pass_and_check(&mut cluster, &["beta", "gamma"], hour);
     for name in ["beta", "gamma"] {
-        let [standby] = &shown(&mut cluster, name, RiskKind::Override)[..] else { panic!("{name} shows standby only") };
+        let [standby] = &shown(&mut cluster, name, ProblemKind::Override)[..] else {
+            panic!("{name} shows standby only")
+        };
         assert!(
             standby.ends_with("more than 2h ago. If it is no longer needed: paceline node online beta"),
             "{standby}"
@@ -125,7 +131,7 @@ fn a_forgotten_override_is_a_risk_until_it_ends() {
     cluster.ask("beta", node_mode("beta", None));
     cluster.ask("beta", ControlRequest::Override { edit: ban(false) });
     pass_and_check(&mut cluster, &["beta", "gamma"], 3 * hour);
-    assert_eq!(shown(&mut cluster, "gamma", RiskKind::Override), Vec::<String>::new());
+    assert_eq!(shown(&mut cluster, "gamma", ProblemKind::Override), Vec::<String>::new());
 }
 
 #[test]
@@ -134,7 +140,7 @@ fn a_node_whose_fencing_was_not_tested_is_a_risk_if_the_file_says_so() {
     let file = "[properties]\nfencing-test-interval = \"2h\"\n".to_owned() + &service("web");
     let mut cluster = Cluster::started(THREE, &file);
     let due = |cluster: &mut Cluster| {
-        let risks = shown(cluster, "beta", RiskKind::Fencing);
+        let risks = shown(cluster, "beta", ProblemKind::Fencing);
         risks
             .iter()
             .filter_map(|text| text.split_once("paceline fencing test "))
@@ -154,12 +160,12 @@ fn unmanaged_resources_and_maintenance_mode_are_risks_once_they_may_be_forgotten
     let file = "[properties]\noverride-reminder = \"2h\"\nmaintenance-mode = true\n".to_owned() + &service("web");
     let mut cluster = Cluster::started(THREE, &(file + "managed = false\n"));
     pass_and_check(&mut cluster, THREE, Duration::from_secs(10));
-    assert_eq!(shown(&mut cluster, "beta", RiskKind::Override), Vec::<String>::new());
+    assert_eq!(shown(&mut cluster, "beta", ProblemKind::Override), Vec::<String>::new());
     let undo: Vec<String> = cluster.summary("beta").overrides.into_iter().map(|it| it.undo).collect();
     assert_eq!(undo, ["paceline resource manage web", "paceline property set maintenance-mode=false"]);
     pass_and_check(&mut cluster, THREE, Duration::from_secs(3 * 3600));
     for name in THREE {
-        let risks = shown(&mut cluster, name, RiskKind::Override);
+        let risks = shown(&mut cluster, name, ProblemKind::Override);
         assert!(undo.iter().all(|undo| risks.iter().any(|risk| risk.ends_with(undo))), "{name}: {risks:?}");
     }
 }
@@ -168,18 +174,18 @@ fn unmanaged_resources_and_maintenance_mode_are_risks_once_they_may_be_forgotten
 fn a_unit_that_runs_on_another_node_too_is_a_risk() {
     let mut cluster = Cluster::idle(THREE, &service("web"));
     let place = cluster.place("web").expect("the cluster has started it");
-    let unit = HostProblem { resource: resource("web"), kind: ProblemKind::ActiveUnit("web.service".to_owned()) };
+    let unit = HostProblem { resource: resource("web"), kind: HostFault::ActiveUnit("web.service".to_owned()) };
     for name in THREE {
         cluster.step(&node(name), Input::HostProblems(vec![unit.clone()]));
         cluster.settle();
         for other in THREE {
-            let risks = shown(&mut cluster, other, RiskKind::RunsTwice);
-            let remedy = format!("Run on {name}: systemctl stop web.service");
+            let risks = shown(&mut cluster, other, ProblemKind::RunsTwice);
+            let remedy = format!("run on {name}: systemctl stop web.service");
             assert_eq!(risks.iter().any(|risk| risk.ends_with(&remedy)), *name != place, "{name}, {other}: {risks:?}");
         }
         cluster.step(&node(name), Input::HostProblems(Vec::new()));
         cluster.settle();
-        assert_eq!(shown(&mut cluster, "alpha", RiskKind::RunsTwice), Vec::<String>::new());
+        assert_eq!(shown(&mut cluster, "alpha", ProblemKind::RunsTwice), Vec::<String>::new());
     }
 }
 
@@ -191,7 +197,9 @@ fn constraints_that_cannot_be_applied_are_a_risk_on_every_member() {
     let mut cluster = Cluster::started(THREE, &(services + constraints));
     cluster.pass(Duration::from_secs(10));
     for name in THREE {
-        let [risk] = &shown(&mut cluster, name, RiskKind::Configuration)[..] else { panic!("{name} shows one risk") };
+        let [risk] = &shown(&mut cluster, name, ProblemKind::Configuration)[..] else {
+            panic!("{name} shows one risk")
+        };
         assert!(risk.contains("would move endlessly"), "{risk}");
         assert!(cluster.logged(name, EventKind::Alert).iter().any(|text| text == risk), "{name} did not announce it");
     }
@@ -200,11 +208,11 @@ fn constraints_that_cannot_be_applied_are_a_risk_on_every_member() {
 #[test]
 fn a_second_copy_is_a_risk_although_earlier_summaries_had_none() {
     let mut cluster = Cluster::idle(THREE, &(service("web") + "multiple-active = 'block'\n"));
-    assert_eq!(shown(&mut cluster, "alpha", RiskKind::RunsTwice).len(), 0);
+    assert_eq!(shown(&mut cluster, "alpha", ProblemKind::RunsTwice).len(), 0);
     cluster.running.extend(THREE.iter().map(|it| (node(it), "web".to_owned())));
     cluster.ask("alpha", ControlRequest::Cleanup { resource: None, node: None });
     cluster.run();
-    assert_eq!(shown(&mut cluster, "alpha", RiskKind::RunsTwice).len(), 1);
+    assert_eq!(shown(&mut cluster, "alpha", ProblemKind::RunsTwice).len(), 1);
 }
 
 #[test]
@@ -282,7 +290,7 @@ fn with_watchdog_check(devices: &str, check: &WatchdogCheck) -> Vec<String> {
     cluster.step_remote(&node("far"), RemoteInput::WatchdogChecked(Some(check.clone())));
     cluster.pass(Duration::from_secs(2));
     // No node of this cluster arms its watchdog.
-    shown(&mut cluster, "gamma", RiskKind::Fencing).into_iter().filter(|it| !it.contains("is not armed")).collect()
+    shown(&mut cluster, "gamma", ProblemKind::Fencing).into_iter().filter(|it| !it.contains("is not armed")).collect()
 }
 
 const DOG: &str = "[fencing.dog]\nagent = \"watchdog\"\nnodes = \"all\"\n";
@@ -320,6 +328,6 @@ fn a_virtual_machine_is_a_risk_if_its_watchdog_confirms_before_a_device_outside(
 fn every_member_shows_why_a_watchdog_is_refused() {
     let devices = format!("[fencing.outside]\nagent = \"fence_pdu\"\nnodes = [\"beta\"]\n{DOG}");
     let check = WatchdogCheck { is_virtual: false, problem: Some("no reset".to_owned()) };
-    let far = "far cannot be fenced now: no reset; see: paceline fencing status";
+    let far = "far cannot be fenced now: no reset. See: paceline fencing status";
     assert_eq!(with_watchdog_check(&devices, &check), ["no service starts on beta: no reset", far]);
 }

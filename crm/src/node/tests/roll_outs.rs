@@ -3,7 +3,7 @@
 use super::THREE;
 use super::cluster::{Cluster, file, node, node_mode, refusal, resource, service};
 use api::control::{ControlRequest, ControlResponse, OutageKind, Preview, RebootAction};
-use api::risk::RiskKind;
+use api::problem::ProblemKind;
 use config::NodeMode;
 use std::time::Duration;
 
@@ -50,7 +50,7 @@ fn crash(cluster: &mut Cluster, name: &str) {
 }
 
 fn has_risk(cluster: &mut Cluster) -> bool {
-    cluster.summary("gamma").risks.iter().any(|it| it.kind == RiskKind::RollOut)
+    cluster.summary("gamma").risks.iter().any(|it| it.kind == ProblemKind::RollOut)
 }
 
 #[test]
@@ -63,7 +63,9 @@ fn a_pause_outlasts_standby_crashes_and_a_power_failure() {
     THREE.iter().for_each(|name| cluster.power_off(name));
     cluster.boot_all();
     expect(&mut cluster, 60, "-11");
-    assert!(has_risk(&mut cluster));
+    let status = cluster.summary("gamma");
+    let remedy = status.problems.iter().find_map(|it| it.remedy.clone()?.command);
+    assert_eq!(remedy, Some(format!("paceline config restore {}", status.revision.0 - 1)));
     assert!(
         refusal(cluster.ask("beta", ControlRequest::Restart { resource: resource("many").into() }))
             .contains("is paused")

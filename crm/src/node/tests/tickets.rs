@@ -3,8 +3,8 @@
 use super::THREE;
 use super::cluster::{Cluster, node, refusal, resource, service};
 use api::control::{ControlRequest, ControlResponse, Refusal};
-use api::health::{is_down, sorted_problems};
-use api::risk::RiskKind;
+use api::health::is_down;
+use api::problem::ProblemKind;
 use api::{OverrideEdit, TicketEdit};
 use std::time::Duration;
 
@@ -146,7 +146,7 @@ fn a_site_that_stopped_as_a_whole_has_no_ticket_until_it_is_granted_again() {
     start_cold(&mut cluster);
     assert!(cluster.place("web").is_none() && cluster.place("free").is_some());
     assert!(
-        cluster.logged("alpha", api::event::EventKind::Alert).iter().any(|text| text.contains("ticket grant here"))
+        cluster.logged("alpha", api::event::EventKind::Alert).iter().any(|text| text.contains("has lost ticket here"))
     );
     assert!(matches!(say(&mut cluster, "here", TicketEdit::Activate), ControlResponse::Refused { .. }));
     assert!(changed(&say(&mut cluster, "here", TicketEdit::Grant)));
@@ -170,11 +170,11 @@ fn a_service_is_down_until_its_lost_ticket_is_granted_or_revoked() {
             start_cold(&mut cluster);
             let summary = cluster.summary("beta");
             assert!(is_down(&summary.resources[0]), "{policy}: {summary:#?}");
-            assert!(summary.risks.iter().map(|it| it.kind).eq([RiskKind::Ticket]), "{policy}: {summary:#?}");
+            assert!(summary.risks.iter().map(|it| it.kind).eq([ProblemKind::Ticket]), "{policy}: {summary:#?}");
         }
         assert!(changed(&say(&mut cluster, "here", edit)));
         assert_eq!(cluster.place("web").is_some(), edit == TicketEdit::Grant);
-        assert_eq!(sorted_problems(&cluster.summary("beta")), [], "{policy}");
+        assert_eq!(cluster.summary("beta").problems, [], "{policy}");
     }
 }
 
@@ -184,7 +184,7 @@ fn nobody_misses_a_ticket_that_was_in_standby() {
     say(&mut cluster, "here", TicketEdit::Grant);
     say(&mut cluster, "here", TicketEdit::Standby);
     start_cold(&mut cluster);
-    assert_eq!(sorted_problems(&cluster.summary("beta")), []);
+    assert_eq!(cluster.summary("beta").problems, []);
 }
 
 #[test]
@@ -194,7 +194,7 @@ fn what_needs_the_promoted_role_is_stopped_on_purpose_without_the_ticket() {
                 [[colocation]]\ndependent = 'web'\nprimary = 'all'\nprimary-role = 'promoted'\n\
                 [[order]]\nfirst = 'all'\nfirst-action = 'promote'\nthen = 'late'\nthen-action = 'start'\n";
     let mut cluster = Cluster::idle(THREE, &(service("web") + &service("late") + rest));
-    assert_eq!(sorted_problems(&cluster.summary("beta")), []);
+    assert_eq!(cluster.summary("beta").problems, []);
     say(&mut cluster, "here", TicketEdit::Grant);
     start_cold(&mut cluster);
     let summary = cluster.summary("beta");
@@ -336,7 +336,7 @@ fn a_service_that_cannot_be_checked_may_use_its_ticket() {
         cluster.answers = is_broken.then(|| ("check web on gamma".to_owned(), 127)).into_iter().collect();
         cluster.ask("beta", ControlRequest::apply(super::cluster::file(THREE, &text("")), None));
         clean_up(&mut cluster);
-        let risk = cluster.summary("beta").risks.into_iter().find(|it| it.kind == RiskKind::Ticket);
+        let risk = cluster.summary("beta").risks.into_iter().find(|it| it.kind == ProblemKind::Ticket);
         assert_eq!(risk.map(|it| it.text.starts_with("ticket here may be in use: web")), is_broken.then_some(true));
     }
 }

@@ -171,7 +171,7 @@ fn a_second_primary_that_people_have_promoted_is_a_risk() {
     for hosts in [&["alpha", "gamma"][..], &["gamma"]] {
         cluster.promoted = hosts.iter().map(|it| (node(it), "many".to_owned())).collect();
         cluster.pass(Duration::from_secs(30));
-        let risk = cluster.summary("beta").risks.into_iter().find(|it| it.kind == api::risk::RiskKind::RunsTwice);
+        let risk = cluster.summary("beta").risks.into_iter().find(|it| it.kind == api::problem::ProblemKind::RunsTwice);
         let is_shown = risk.map(|it| it.text.starts_with("many is promoted on alpha, gamma, but"));
         assert_eq!(is_shown, (hosts.len() > 1).then_some(true));
     }

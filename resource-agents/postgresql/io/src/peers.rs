@@ -3,7 +3,7 @@
 use super::Result;
 use super::settings::Settings;
 use api::control::{ControlRequest, EventQuery};
-use api::replication::{Lags, REPLICATION, REPLICATION_LAG, Replication};
+use api::replication::{FORCE_PROMOTION, Lags, REPLICATION, REPLICATION_LAG, Replication};
 use api::summary::{NodeCondition, ResourceSummary, Summary};
 use api::{Attribute, AttributeTarget};
 use client::{Client, DaemonOptions, Failure, Output, TemporaryAttributes};
@@ -13,9 +13,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-
-/// Prefix of the node attribute with which an operator accepts the loss of writes.
-pub(super) const FORCE: &str = "force-promotion:";
 
 /// Prefix of promotion scores.
 const SCORE: &str = "master-";
@@ -146,7 +143,7 @@ impl Peers {
         Ok(Snapshot {
             record: permanent.cluster.get(&name).and_then(|text| serde_json::from_str(text).ok()),
             reports: reports_in(&nodes, &name, &self.file.1),
-            is_forced: self.own.get(&self.attribute_name(FORCE)).is_some_and(|value| value == "true"),
+            is_forced: self.own.get(&self.attribute_name(FORCE_PROMOTION)).is_some_and(|value| value == "true"),
             nodes: self.file.1.keys().filter(|it| **it != self.node).cloned().collect(),
             hosts: self.file.1.values().flatten().cloned().collect(),
         })
@@ -172,7 +169,7 @@ impl Peers {
     /// Deletes the attributes of this instance.
     pub(super) fn withdraw(&mut self) -> Result {
         self.read()?;
-        [SCORE, REPLICATION, REPLICATION_LAG, FORCE].into_iter().try_for_each(|prefix| self.set(prefix, None))
+        [SCORE, REPLICATION, REPLICATION_LAG, FORCE_PROMOTION].into_iter().try_for_each(|prefix| self.set(prefix, None))
     }
 
     /// Returns when a quorum has stored the record.

@@ -74,7 +74,10 @@ impl Primary {
             ),
             Ok(state) => (
                 ReplicationState::Primary,
-                state.unsafe_settings.map(|it| format!("can lose acknowledged writes, because it has {it}")),
+                state
+                    .unsafe_settings
+                    .map(|it| format!("can lose acknowledged writes, because it has {it}"))
+                    .or_else(|| describe_full_disk(it)),
             ),
         };
         it.set_state(state, problem);
@@ -154,4 +157,11 @@ impl Primary {
             streaming: streaming.collect(),
         }
     }
+}
+
+/// Returns a problem if the disk of the data directory has less room than two segments of the WAL need.
+fn describe_full_disk(it: &Instance) -> Option<String> {
+    let disk = nix::sys::statvfs::statvfs(&it.settings.data).ok()?;
+    (disk.blocks_available().saturating_mul(disk.fragment_size()) < 32 << 20)
+        .then(|| format!("cannot write much longer: the disk of {} is full", it.settings.data.display()))
 }

@@ -1,7 +1,7 @@
 //! Promotion of a standby. Its score was only an offer: it compares again, with positions that are read after the
 //! cluster has ended the old primary.
 
-use super::peers::{FORCE, Report};
+use super::peers::Report;
 use super::primary::Primary;
 use super::query::{self, State};
 use super::relay::Call;
@@ -104,8 +104,12 @@ pub(super) fn compare_reports(it: &mut Instance) -> Result<Comparison> {
 }
 
 /// Says why no instance is promoted, and what forcing would lose. Only the instance with the longest log does so.
-pub(super) fn describe_obstacle(it: &Instance, comparison: &Comparison, state: Option<&State>) -> Option<String> {
-    let (me, name, end) = (&it.settings.node, &it.settings.name, end_of(&it.report));
+pub(super) fn describe_obstacle(
+    it: &Instance,
+    comparison: &Comparison,
+    state: Option<&State>,
+) -> Option<(String, String)> {
+    let (me, end) = (&it.settings.node, end_of(&it.report));
     let is_better = |(node, other): (_, &Report)| {
         if other.data.is_some() { (end_of(other), me) > (end, node) } else { end.is_none() }
     };
@@ -144,9 +148,7 @@ pub(super) fn describe_obstacle(it: &Instance, comparison: &Comparison, state: O
         (_, Some(end)) => format!("all writes after {end}{commit}"),
         (_, None) => "everything, and creates an empty database".to_owned(),
     };
-    Some(format!(
-        "is not promoted: {cause}. Forcing it loses {loss}. To force it: paceline node attribute {me} {FORCE}{name} true"
-    ))
+    Some((format!("is not promoted: {cause}"), loss))
 }
 
 /// Returns the record for a promotion at this position, with a timeline that no other node may have used.

@@ -57,7 +57,7 @@ pub(super) fn run(settings: &Settings) -> Result {
         let reply = match call {
             Call::Read => json!(peers.read()),
             Call::Publish(report, score, lags) => json!(peers.publish(&report, score, lags.as_ref())),
-            Call::EndForce => json!(peers.set(peers::FORCE, None)),
+            Call::EndForce => json!(peers.set(api::replication::FORCE_PROMOTION, None)),
             Call::Store(record) => json!(peers.store(&record)),
             Call::IsManaged => json!(peers.is_managed()),
             Call::PossibleNodes => json!(peers.possible_nodes()),

@@ -2,7 +2,7 @@
 
 use super::directory::{self, Content};
 use super::offer::Offer;
-use super::peers::{Endpoint, FORCE, Report};
+use super::peers::{Endpoint, Report};
 use super::promotion::{compare_reports, describe_obstacle};
 use super::query::{self, State};
 use super::relay::Call;
@@ -17,6 +17,12 @@ use std::time::{Duration, Instant};
 
 /// Time in which a standby usually connects. Until then it retries without a pause, and later the cause is examined.
 const CONNECT_TIME: Duration = Duration::from_millis(500);
+
+/// Time without a primary after which the operator learns how to force a promotion. Normal ones take seconds.
+const FORCE_DELAY: Duration = Duration::from_secs(30);
+
+/// Reason why an instance does not start unless its promotion is forced.
+const OTHER_DATABASE: &str = "it has another database than the last primary";
 
 /// Time after which a standby is copied again if it gets no WAL, although the primary accepts its connections.
 const STUCK_TIMEOUT: Duration = Duration::from_secs(60);
@@ -44,6 +50,8 @@ pub(super) struct Standby {
     setback: Option<(String, Instant, Duration)>,
     /// Last time at which the instance replicated.
     replicated: Instant,
+    /// Data that a forced promotion would lose, as the present step has found it.
+    forcing_loses: Option<String>,
     /// Position at which the server has waited for a primary that it can reach, and since when.
     stuck: Option<(Position, Instant)>,
     offer: Offer,
@@ -65,6 +73,7 @@ impl Standby {
             following: ((None, None), now),
             setback: None,
             replicated: now,
+            forcing_loses: None,
             stuck: None,
             offer: Offer::default(),
             scanned: None,
@@ -125,7 +134,10 @@ impl Standby {
         if is_streaming && problem.is_none() {
             (self.replicated, self.setback, self.stuck) = (Instant::now(), None, None);
         }
+        let other = problem.as_ref().filter(|it| it.contains(OTHER_DATABASE)).map(|_| "that database".to_owned());
         it.set_state(state, problem.filter(|_| self.replicated.elapsed() > GRACE));
+        it.report.replication.forcing_loses =
+            self.forcing_loses.take().or(other).filter(|_| self.replicated.elapsed() > FORCE_DELAY);
     }
 
     /// Returns `true` if the server receives the WAL of the primary. Its daemon may restart meanwhile.
@@ -350,7 +362,11 @@ impl Standby {
                 self.follow(it, it.cluster.reports.get(source).map(|other| other.endpoint.clone()))?
             }
             (Comparison::Create(node), _) if *node == it.settings.node => self.begin(it, Repair::Create)?,
-            _ => describe_obstacle(it, &comparison, self.state.as_ref()).map_or(Ok(()), Err)?,
+            _ if let Some((obstacle, loss)) = describe_obstacle(it, &comparison, self.state.as_ref()) => {
+                self.forcing_loses = Some(loss);
+                return Err(obstacle);
+            }
+            _ => {}
         }
         Ok(false)
     }
@@ -378,12 +394,9 @@ fn read_primary(it: &Instance) -> Result<query::PrimaryLog> {
 
 /// Checks that the data directory has the database of the cluster.
 fn check_system(it: &Instance, system: u64) -> Result {
-    let (node, name) = (&it.settings.node, &it.settings.name);
     match it.cluster.record.as_ref().filter(|record| record.system != system) {
         Some(_) if it.cluster.primary().is_some() => Err(with_remedy(it, "it has another database than the primary")),
-        Some(_) if !it.cluster.is_forced => Err(format!(
-            "it has another database than the last primary. To continue with this one instead: paceline node attribute {node} {FORCE}{name} true"
-        )),
+        Some(_) if !it.cluster.is_forced => Err(OTHER_DATABASE.to_owned()),
         _ => Ok(()),
     }
 }

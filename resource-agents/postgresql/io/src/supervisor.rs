@@ -101,7 +101,7 @@ impl Instance {
         if let Some(text) = &mut problem {
             *text = text[..text.floor_char_boundary(MAX_PROBLEM)].replace(char::is_control, " ");
         }
-        self.report.replication = Replication { state, lag_bytes: None, problem };
+        self.report.replication = Replication { state, lag_bytes: None, problem, forcing_loses: None };
     }
 }
 

@@ -69,8 +69,7 @@ pub(crate) fn fencing_fails() -> Value {
     }
     status["resources"][2]["planned"] =
         json!([{ "node": "beta", "promoted": false }, { "node": "gamma", "promoted": true }]);
-    let risk = "if beta or gamma fails, the cluster loses quorum, and all services stop. Start alpha: switch the host \
-                on, or run there: paceline cluster start";
+    let risk = "if beta or gamma fails, the cluster loses quorum, and all services stop";
     let more = json!({
         "activity": "5 actions to go, waiting for alpha to be fenced",
         "fencing": [{
@@ -93,7 +92,8 @@ pub(crate) fn cannot_start(error: &str) -> Value {
     merge(&mut status["resources"][1], more);
     let failure = |node| {
         json!({
-            "resource": "site", "node": node, "count": 1, "last": "start error: nginx.service failed (exit-code)",
+            "resource": "site", "node": node, "count": 1,
+            "last": format!("start error: nginx.service failed (exit-code); first error: {error}"),
             "wall_ms": NOW - 250_000, "log_command": format!("paceline logs site --node {node}"),
             "log": [{ "priority": 6, "text": "Starting nginx.service..." }, { "priority": 3, "text": error }],
         })

@@ -134,8 +134,10 @@ pub fn with_package() -> Result<(), String> {
     shell(&hosts, "alpha", "paceline status --json | grep -q '\"failures\": *\\[\\]'")?;
 
     // The holder loses power, and boots without its daemon.
-    shell(&hosts, "alpha", "systemctl start alarm.service; paceline resource move all beta --wait")?;
+    shell(&hosts, "alpha", "systemctl start alarm.service; paceline resource move all beta")?;
     await_holder(&hosts, "beta")?;
+    // systemd stops `front` with `back`, and a monitor can notice that before the cluster's own stop.
+    shell(&hosts, "alpha", "paceline resource cleanup front --wait")?;
     // The service of the timer has stopped with it.
     shell(&hosts, "alpha", "test $(systemctl is-active alarm.service) = inactive")?;
     shell(&hosts, "alpha", "rm /run/ran")?;

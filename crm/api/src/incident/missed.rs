@@ -204,7 +204,7 @@ fn remove_repeated_outages(all: &mut [Incident]) {
         let begin = wall_ms.saturating_add(it.after_ms);
         begin..begin.saturating_add(it.down_ms.unwrap_or(u64::MAX))
     };
-    let mut known: BTreeMap<ResourceId, Vec<(usize, Option<NodeId>, Range<u64>)>> = BTreeMap::new();
+    let mut known: BTreeMap<ResourceId, Vec<(usize, _, Range<u64>)>> = BTreeMap::new();
     for (at, Incident { wall_ms, outages, reported_by, .. }) in all.iter().enumerate() {
         for it in outages {
             known.entry(it.service.clone()).or_default().push((at, reported_by.clone(), period(*wall_ms, it)));

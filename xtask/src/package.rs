@@ -166,7 +166,7 @@ fn build_deb(work: &Path, out: &Path) -> Result<PathBuf> {
     let libraries = libraries.trim().trim_start_matches("shlibs:Depends=");
     let control = format!(
         "Package: paceline\nVersion: {version}\nArchitecture: {architecture}\nMaintainer: the paceline authors\n\
-         Section: admin\nPriority: optional\nDepends: {libraries}, util-linux\nSuggests: resource-agents, fence-agents\n\
+         Section: admin\nPriority: optional\nDepends: {libraries}, iproute2, util-linux\nSuggests: resource-agents, fence-agents\n\
          Description: {SUMMARY}\n {}\n",
         DESCRIPTION.replace('\n', "\n ")
     );
@@ -191,7 +191,7 @@ fn build_rpm(work: &Path, out: &Path) -> Result<()> {
     let scripts: String = SCRIPTS.iter().map(|(_, name, command)| format!("%{name}\n{}\n", script(command))).collect();
     let spec = format!(
         "Name: paceline\nVersion: {version}\nRelease: 1\nSummary: {SUMMARY}\nLicense: MIT OR Apache-2.0\n\
-         Requires: util-linux\nSuggests: resource-agents, (fence-agents-all or fence-agents)\n\
+         Requires: iproute, util-linux\nSuggests: resource-agents, (fence-agents-all or fence-agents)\n\
          %description\n{DESCRIPTION}\n\
          %install\ncp -a {work}/tree/. %{{buildroot}}\n\
          find %{{buildroot}} -type f -printf '/%%P\\n' | sed 's,^/etc,%%config(noreplace) &,' >files\n\

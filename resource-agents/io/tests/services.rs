@@ -292,6 +292,16 @@ async fn an_address_is_reached_at_once_and_gone_after_a_stop() {
         assert_eq!(node.ask(&service, ServiceAction::Stop).await, (Outcome::Ok, String::new()));
         assert!(!cable.reaches(own), "{own} is gone");
 
+        // A client waits for a reply.
+        assert_eq!(node.ask(&service, ServiceAction::Start).await.0, Outcome::Ok);
+        let server = tokio::net::TcpListener::bind((own, 0)).await.unwrap();
+        let read = format!("cat </dev/tcp/{own}/{}", server.local_addr().unwrap().port());
+        let mut client = Command::new("ip");
+        client.args(["netns", "exec", &cable.peer, "timeout", "5", "bash", "-c", &read]);
+        let (client, _connection) = (std::thread::spawn(move || client.output()), server.accept().await);
+        assert_eq!(node.ask(&service, ServiceAction::Stop).await.0, Outcome::Ok);
+        assert!(String::from_utf8_lossy(&client.join().unwrap().unwrap().stderr).contains("reset"), "{own}");
+
         // Another host has taken over the address while this one was paused.
         assert_eq!(node.ask(&service, ServiceAction::Start).await.0, Outcome::Ok);
         assert!(cable.reaches(own), "the neighbour learns this host");

@@ -7,7 +7,7 @@
 //! another program has removed. A probe changes nothing.
 
 use super::neighbours::Neighbours;
-use super::{NetworkManager, ServiceOptions, SharedState, Verdict, lock, ok};
+use super::{NetworkManager, ServiceOptions, SharedState, Verdict, lock, ok, program_directories};
 use crate::process::{RunnerOptions, run};
 use config::{Address, Config, ResourceId, Service, ServiceAddress};
 use futures_util::future::join_all;
@@ -20,11 +20,12 @@ use rtnetlink::packet_core::{NetlinkMessage, NetlinkPayload};
 use rtnetlink::packet_route::RouteNetlinkMessage;
 use rtnetlink::packet_route::address::{AddressAttribute, AddressFlags, AddressHeaderFlags, AddressMessage, CacheInfo};
 use rtnetlink::packet_route::link::LinkAttribute;
-use rtnetlink::{Handle, MulticastGroup, new_multicast_connection};
+use rtnetlink::packet_route::route::{RouteProtocol, RouteScope, RouteType};
+use rtnetlink::{Handle, MulticastGroup, RouteMessageBuilder, new_multicast_connection};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io;
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -54,6 +55,12 @@ const RESTORE_PERIOD: Duration = Duration::from_secs(10);
 /// Number of attempts to delete the failure of a start, and the timeout of each.
 const CLEANUP_ATTEMPTS: u32 = 20;
 const CLEANUP_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Time limit for resetting the connections of an address.
+const RESET_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Number of the routing table with the addresses of this host.
+const LOCAL_TABLE: u32 = 255;
 
 /// Address that should be active on this node, as it was last seen.
 #[derive(Clone, Debug)]
@@ -310,7 +317,18 @@ impl Addresses {
     async fn stop(&self, link: &Handle, ip: IpAddr) -> Result<Verdict, rtnetlink::Error> {
         lock(&self.watched).remove(&ip);
         let used = find_interface(&pnet_datalink::interfaces(), ip).cloned();
+        // A client that waits for a reply would not notice the move. The kernel sends an IPv4 reset only from its own
+        // address. Without the local route, the address accepts no new connections meanwhile.
+        if let (IpAddr::V4(address), Some(_)) = (ip, &used) {
+            let route = RouteMessageBuilder::<Ipv4Addr>::new().destination_prefix(address, 32).table_id(LOCAL_TABLE);
+            let route = route.kind(RouteType::Local).scope(RouteScope::Host).protocol(RouteProtocol::Kernel);
+            let _ = link.route().del(route.build()).execute().await;
+            self.reset_connections(ip).await;
+        }
         remove_address(link, ip).await?;
+        if ip.is_ipv6() && used.is_some() {
+            self.reset_connections(ip).await;
+        }
         // If another host has the address too, as after a pause of this one, neighbours may have learnt the wrong one.
         tokio::spawn(SharedState::run_blocking(move || Neighbours::open(&used?).ok()??.refer_to_holder(ip).ok()));
         Ok(match find_interface(&pnet_datalink::interfaces(), ip) {
@@ -320,6 +338,16 @@ impl Addresses {
             }
             Some(interface) => (Outcome::Error, format!("{ip} is still active on {}", interface.name)),
         })
+    }
+
+    /// Resets the TCP connections of an address.
+    async fn reset_connections(&self, ip: IpAddr) {
+        let args = ["--kill", "--tcp", "--numeric", "src", &format!("[{ip}]")].map(str::to_owned).into();
+        let call = Invocation { search: program_directories(), ..Invocation::new("ss", args, RESET_TIMEOUT) };
+        let exit = run(call, &self.runner).await.exit;
+        if exit != Exit::Code(0) {
+            tracing::warn!("cannot reset the connections of {ip} with `ss` of iproute2: {exit:?}");
+        }
     }
 
     /// Returns the state of an address if this host has it, and watches it from now on.

@@ -9,6 +9,7 @@ mod agent;
 mod alert;
 mod clone_constraint;
 mod constraint;
+mod database;
 mod device;
 mod fields;
 mod implied_bans;
@@ -78,7 +79,8 @@ fn parse_and_check(text: &str, is_stored: bool) -> ParsedFile {
     }
     let (root, errors) = DeTable::parse_recoverable(text);
     let mended = errors.first().map(|_| syntax::remove_invalid(text, &mut report));
-    let root = mended.as_ref().map_or(root, |it| DeTable::parse_recoverable(it).0);
+    let mut root = mended.as_ref().map_or(root, |it| DeTable::parse_recoverable(it).0);
+    database::expand(root.get_mut(), &mut report);
     let draft = ConfigDraft::read(root.get_ref(), &mut report);
     check::check(&draft.config, &draft.spots, &mut report);
     let config = (!report.has_errors()).then_some(draft.config);

@@ -31,7 +31,7 @@ use nodes::{
     addresses, arbiter, blackout, change, daemon_restart, disk, failover, joining, pause, reboot, recovery, releases,
     remote, remote_hosts, ring, terms,
 };
-use postgresql::{faults, guide, hostile, tls};
+use postgresql::{faults, guide, hostile, production, tls};
 use random::{chaos, drawn};
 use services::{
     agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ocf_contract, ownership,
@@ -147,7 +147,20 @@ fn untimed_tests() -> Vec<Test> {
         ("postgresql: faults of instances", Needs::Long(postgresql::FILES), || faults::of_instances("")),
         ("postgresql: a forced promotion", Needs::Long(postgresql::FILES), faults::forced),
         ("postgresql: two instances", Needs::Long(postgresql::FILES), faults::two_instances),
-        ("postgresql: random faults", Needs::Long(postgresql::FILES), || postgresql::random::run(&[])),
+        ("postgresql: settings", Needs::Long(postgresql::FILES), || production::settings("")),
+        ("postgresql: certificates", Needs::Long(postgresql::FILES), || tls::certificates("")),
+        ("postgresql: archive and slots", Needs::Long(postgresql::FILES_OF_TOOLS), || {
+            production::archive_and_slots("")
+        }),
+        ("postgresql: a restore", Needs::Long(postgresql::FILES_OF_TOOLS), guide::restore),
+        ("postgresql 18: an upgrade", Needs::Long(postgresql::FILES_18), guide::upgrade),
+        ("postgresql 18: settings", Needs::Long(postgresql::FILES_18), || {
+            faults::with_version_18(production::settings)
+        }),
+        ("postgresql 18: archive and slots", Needs::Long(postgresql::FILES_18), || {
+            faults::with_version_18(production::archive_and_slots)
+        }),
+        ("postgresql: random faults", Needs::Long(postgresql::FILES_OF_TOOLS), || postgresql::random::run(&[])),
         ("postgresql 18: impostors", Needs::Long(postgresql::FILES_18), || faults::with_version_18(tls::impostors)),
         ("postgresql 18: faults of hosts", Needs::Long(postgresql::FILES_18), || {
             faults::with_version_18(faults::of_hosts)

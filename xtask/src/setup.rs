@@ -57,7 +57,9 @@ const NEEDED: [Package; 35] = [
 ];
 
 /// Packages for the nightly run.
-const NEEDED_AT_NIGHT: [Package; 26] = [
+const NEEDED_AT_NIGHT: [Package; 28] = [
+    ("pgbackrest", "/usr/bin/pgbackrest", "backups of PostgreSQL"),
+    ("pgbouncer", "/usr/sbin/pgbouncer", "a pooler for PostgreSQL"),
     ("keepalived", "/usr/sbin/keepalived", "the comparison with keepalived"),
     ("python3-etcd", "/usr/lib/python3/dist-packages/etcd", "Patroni"),
     ("etcd-server", "/usr/bin/etcd", "Patroni"),

@@ -23,10 +23,7 @@ impl Check<'_, '_, '_> {
             let (message, hint) = if !matches!(around[0].kind, ResourceKind::Clone(_))
                 || !is_always(|it| it.promotable, false)
             {
-                (
-                    "needs a promotable clone",
-                    format!("write [clones.NAME] with resource = \"{name}\" and promotable = true"),
-                )
+                ("needs `replicas`, or a promotable clone", "write replicas = 3".to_owned())
             } else if !(is_always(|it| Some(it.promoted_max? <= 1), true)
                 && is_always(|it| Some(it.clone_node_max? <= 1), true)
                 && is_always(|it| Some(!it.globally_unique?), true))
@@ -74,7 +71,7 @@ mod tests {
             "cluster.name = \"x\"\n{nodes}resources.pg.agent = \"postgresql\"\n[clones.db]\nresource = \"pg\"\n"
         );
         for (options, expected) in [
-            ("", Some("needs a promotable clone")),
+            ("", Some("or a promotable clone")),
             ("promotable = true", None),
             ("promotable = true\npromoted-max = 2", Some("one primary")),
             ("promotable = true\nreplicas = 2", Some("without_standby")),

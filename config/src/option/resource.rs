@@ -214,7 +214,7 @@ const REPLICAS: [Opt; 4] = [
         "replicas",
         ValueKind::Integer { min: 1, max: 1_000 },
         OptionDefault::Unset("a single container"),
-        "Number of containers of `image`. They are the instances of the clone `NAME-replicas`. In `mounts`, `env`, `run`, \
+        "Number of containers of `image`, or of instances of `postgresql`. They are the instances of the clone `NAME-replicas`. In `mounts`, `env`, `run`, \
          `check` and `engine-options`, `{replica}` stands for the number of the replica, from 0. Of a range of ports, \
          `\"8080-8089:80\"`, each replica has one.",
     )
@@ -237,7 +237,7 @@ const REPLICAS: [Opt; 4] = [
         ValueKind::Text,
         OptionDefault::Unset("the addresses of the node"),
         "Virtual IP address of the container, `\"10.0.0.60/24\"`, on which its ports are published. Further replicas \
-         have the addresses that follow.",
+         have the addresses that follow. With `postgresql`: the address of the primary, as the resource `NAME-address`.",
     )
     .also_tried(&["ip-range-start"]),
 ];
@@ -466,6 +466,21 @@ pub(crate) static RESOURCE: Section = Section {
         REPLICAS[1],
         REPLICAS[2],
         REPLICAS[3],
+        Opt::new(
+            "settings",
+            ValueKind::Values,
+            OptionDefault::Unset("those of `postgresql.conf` on each host"),
+            "Settings of `postgresql` for all instances, `{ work_mem = \"64MB\" }`. A change reloads them, or restarts one \
+             instance at a time.",
+        ),
+        Opt::new(
+            "hba",
+            ValueKind::Texts { max: 256 },
+            OptionDefault::Unset("none"),
+            "Rules that `postgresql` keeps in front of the others in `pg_hba.conf`, \
+             `[\"host app app 10.0.0.0/24 scram-sha-256\"]`.",
+        )
+        .also_tried(&["pg_hba"]),
         INSTANCES[6],
         ON_ROLL_OUT_FAILURE,
         SPREAD,

@@ -159,7 +159,7 @@ fn check_dependent(fields: &Fields<'_>, report: &mut Report<'_>) {
         } else if !ways.iter().any(|way| fields.has(way)) {
             let ways = ways.iter().map(|way| format!("`{way}`")).collect::<Vec<_>>().join(" or ");
             let message = format!("{} has `{option}`, which requires {ways}", fields.subject);
-            let hint = "other services than containers need a [clones.NAME] with resource = \"...\"";
+            let hint = "other services than containers and `postgresql` need a [clones.NAME] with resource = \"...\"";
             let is_about_instances = option == "replicas" || ways == "`replicas`";
             report.error(fields.span_of(option), message, is_about_instances.then(|| hint.to_owned()));
         }

@@ -93,7 +93,7 @@ impl Attribute {
     /// Returns `true` for a measurement that changes all the time, and therefore causes no event or alert.
     #[must_use]
     pub fn is_measurement(&self) -> bool {
-        self.name.starts_with(crate::replication::REPLICATION_LAG)
+        crate::replication::OF_PRIMARY.iter().any(|prefix| self.name.starts_with(prefix))
     }
 
     /// Refuses reserved names, and names and values that are too long or have invalid characters.

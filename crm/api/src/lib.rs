@@ -7,6 +7,7 @@ mod attribute;
 pub mod audit;
 mod author;
 pub mod control;
+mod database_risk;
 pub mod event;
 mod expected_result;
 mod forced_quorum;

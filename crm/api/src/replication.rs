@@ -1,5 +1,6 @@
 //! State of the instances of a replicated service. Its agent reports it in attributes, as JSON.
 
+pub use crate::database_risk::DatabaseRisk;
 use config::NodeId;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -9,8 +10,12 @@ use std::fmt;
 /// records its primary. The name of the service follows.
 pub const REPLICATION: &str = "replication:";
 
-/// Prefix of the temporary node attribute of a primary with its [`Lags`]. Its changes cause no events.
+/// Prefix of the temporary node attribute of a primary with its [`Lags`].
 pub const REPLICATION_LAG: &str = "replication-lag:";
+
+/// Prefixes of the temporary node attributes that only a primary has. Their changes cause no events.
+pub const OF_PRIMARY: [&str; 4] =
+    [REPLICATION_LAG, "replication-archive:", "replication-slots:", "replication-settings:"];
 
 /// Prefix of the node attribute with which an operator forces the promotion of an instance.
 pub const FORCE_PROMOTION: &str = "force-promotion:";
@@ -33,6 +38,12 @@ pub struct Replication {
     /// could be promoted for a long time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forcing_loses: Option<String>,
+    /// Risks that do not keep the instance from replicating.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub risks: Vec<DatabaseRisk>,
+    /// Replication slots that a promotion of this standby would lose. The value is `true` if waiting can avoid that.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub missing_slots: BTreeMap<String, bool>,
 }
 
 /// Role or present work of an instance of a replicated service.
@@ -54,6 +65,8 @@ pub enum ReplicationState {
     Rewinding,
     /// Copies all data from the primary.
     Copying,
+    /// Replays the archive into a backup.
+    Restoring,
     /// A state that was added in a later release.
     #[serde(other)]
     Unknown,
@@ -77,6 +90,7 @@ impl fmt::Display for Replication {
             ReplicationState::Starting => "starting",
             ReplicationState::Rewinding => "rewinding",
             ReplicationState::Copying => "copying the primary",
+            ReplicationState::Restoring => "restoring a backup",
             ReplicationState::Unknown => "unknown",
         })?;
         match self.lag_bytes {

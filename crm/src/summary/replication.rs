@@ -1,11 +1,12 @@
 //! Roles, lags and problems that the agents of replicated services report.
 
+use api::control::{LostSlot, PlannedAction};
 use api::problem::ProblemKind;
 use api::replication::{FORCE_PROMOTION, Lags, REPLICATION, REPLICATION_LAG, Replication, ReplicationState};
 use api::risk::Risk;
 use api::summary::ResourceSummary;
 use cib::{Activity, Cib};
-use config::{NodeId, ResourceId};
+use config::{NodeId, OperationName, ResourceId};
 use resource_agents::single_line;
 use serde::de::DeserializeOwned;
 
@@ -33,6 +34,34 @@ pub(super) fn add_replication(cib: &Cib, rows: &mut [ResourceSummary]) {
             instance.replication = Some(report);
         }
     }
+}
+
+/// Returns the slots that the first promotion of each database would lose. Later ones depend on later reports.
+pub(crate) fn lost_slots(cib: &Cib, actions: &[PlannedAction]) -> Vec<LostSlot> {
+    let promotions =
+        actions.iter().flat_map(|it| &it.call).filter(|it| it.operation == OperationName::Promote.as_str());
+    let of_instance = |(resource, node, report): (ResourceId, &NodeId, Replication)| {
+        let is_next = promotions.clone().find(|it| it.resource == resource).is_some_and(|it| it.node == *node);
+        let node = node.clone();
+        report.missing_slots.into_iter().filter(move |_| is_next).map(move |(name, is_avoidable)| LostSlot {
+            resource: resource.clone(),
+            node: node.clone(),
+            name: single_line(&name),
+            is_avoidable,
+        })
+    };
+    reports(cib, REPLICATION).flat_map(of_instance).collect()
+}
+
+/// Returns the first reported risk of each kind and database, with all nodes that report the same.
+pub(super) fn database_risks(cib: &Cib) -> Vec<Risk> {
+    let (all, mut risks) = (Vec::from_iter(reports::<Replication>(cib, REPLICATION)), Vec::<Risk>::new());
+    for (resource, reported) in all.iter().flat_map(|(resource, _, it)| it.risks.iter().map(move |it| (resource, it))) {
+        let same = all.iter().filter(|it| it.0 == *resource && it.2.risks.contains(reported));
+        let risk = reported.to_risk(resource, &Vec::from_iter(same.map(|it| it.1)));
+        risks.extend(risks.iter().all(|known| !known.is_same(&risk)).then_some(risk));
+    }
+    risks
 }
 
 /// Returns a risk for each reported problem.

@@ -20,14 +20,25 @@
 //!
 //! `model.rs` checks all sequences of these steps and of faults, up to a size.
 
+mod archive;
 mod comparison;
 #[cfg(test)]
 mod model;
+mod offer;
 mod position;
+mod repair;
+mod slots;
 mod synchronous;
 
+pub use archive::{Archive, Archiver, ArchiverState, Mark, Marks};
 pub use comparison::{Comparison, Data, Record, compare};
+pub use offer::{Candidate, Offer, SCORE};
 pub use position::{History, Lsn, Position};
+pub use repair::{PrimaryLog, Remedy, STUCK_TIMEOUT, StuckStandby};
+pub use slots::{
+    LocalSlots, Slot, SlotChange, Slots, missing_slots, plan_primary, plan_standby, shared_slots, slot_of,
+    standby_slots,
+};
 pub use synchronous::{Progress, Step, Synchronous};
 
 /// Names of nodes.

@@ -76,20 +76,43 @@ impl History {
         History::parse(file, Position::default()).0.iter().map(|end| end.lsn).max().unwrap_or_default()
     }
 
+    /// Returns the name of the history file of a timeline.
+    #[must_use]
+    pub fn file_name(timeline: u32) -> String {
+        format!("{timeline:08X}.history")
+    }
+
+    /// Returns the end of the log.
+    #[must_use]
+    pub fn end(&self) -> Position {
+        self.0.last().copied().unwrap_or_default()
+    }
+
+    /// Returns the offset at which this log leaves a timeline; `None` if it was never on it.
+    #[must_use]
+    pub fn end_of(&self, timeline: u32) -> Option<Lsn> {
+        self.0.iter().find(|it| it.timeline == timeline).map(|it| it.lsn)
+    }
+
     /// Returns `true` if this log contains one with that end.
     #[must_use]
     pub fn contains(&self, end: Position) -> bool {
         self.0.iter().any(|it| it.contains(end))
     }
 
+    /// Returns the file name of the segment of this log with a number, which counts from 0. `size` is in bytes.
+    #[must_use]
+    pub fn segment_name(&self, number: u64, size: u64) -> String {
+        // A new timeline begins with a copy of the segment in which it forks.
+        let (timeline, start) = (self.timeline_at(Lsn((number + 1) * size - 1)), number * size);
+        format!("{timeline:08X}{:08X}{:08X}", start >> 32, u64::from(start as u32) / size)
+    }
+
     /// Returns the offset from which these segments have the whole log. Older ones can remain before a gap.
     #[must_use]
-    pub fn oldest_in(&self, segments: &BTreeSet<Position>, size: u64) -> Lsn {
-        let count = self.0.last().map_or(0, |end| end.lsn.0.div_ceil(size));
-        // A new timeline begins with a copy of the segment in which it forks.
-        let segment =
-            |number| Position { timeline: self.timeline_at(Lsn((number + 1) * size - 1)), lsn: Lsn(number * size) };
-        Lsn((0..count).rfind(|&number| !segments.contains(&segment(number))).map_or(0, |missing| (missing + 1) * size))
+    pub fn oldest_in(&self, segments: &BTreeSet<String>, size: u64) -> Lsn {
+        let is_missing = |number: &u64| !segments.contains(&self.segment_name(*number, size));
+        Lsn((0..self.end().lsn.0.div_ceil(size)).rfind(is_missing).map_or(0, |missing| (missing + 1) * size))
     }
 
     /// Returns the timeline that has the byte at this offset, or else the last one.
@@ -101,10 +124,11 @@ impl History {
     /// Returns the offset at which this log leaves the `primary`; `None` if that contains it.
     #[must_use]
     pub fn fork_from(&self, primary: &History) -> Option<Lsn> {
-        let end = *self.0.last()?;
-        let common = self.0.iter().zip(&primary.0).take_while(|(own, other)| own.timeline == other.timeline).last();
-        let fork = common.map_or(Lsn(0), |(own, other)| own.lsn.min(other.lsn));
-        (!primary.contains(end)).then_some(fork)
+        let same = self.0.iter().zip(&primary.0).take_while(|(own, other)| own.timeline == other.timeline);
+        // After a restore, a later timeline can have the same number in both logs.
+        let common = same.clone().find(|(own, other)| own != other).or(same.last());
+        let fork = common.map(|(own, other)| *own.min(other)).unwrap_or_default();
+        (fork != self.end()).then_some(fork.lsn)
     }
 }
 
@@ -125,6 +149,7 @@ mod tests {
             ("1 0/10", at(2, 0x25), Some(0x20)),
             ("1 0/10\n2 0/18", at(3, 0x19), Some(0x18)),
             ("1 0/10\n2 0/20", at(4, 0x21), None),
+            ("1 0/11", at(2, 0x18), Some(0x10)),
         ] {
             assert_eq!(History::parse(file, end).fork_from(&primary), fork.map(Lsn), "{end}");
         }
@@ -133,9 +158,10 @@ mod tests {
     #[test]
     fn segments_before_a_gap_do_not_count() {
         let history = History::parse("1 0/18", at(2, 0x35));
-        let mut segments = BTreeSet::from([at(1, 0), at(1, 0x10), at(2, 0x20), at(2, 0x30), at(2, 0x40)]);
+        let name = |(timeline, number): (u32, u32)| format!("{timeline:08X}00000000{number:08X}");
+        let mut segments = BTreeSet::from([(1, 0), (1, 1), (2, 2), (2, 3), (2, 4)].map(name));
         assert_eq!(history.oldest_in(&segments, 0x10), Lsn(0x20));
-        segments.insert(at(2, 0x10));
+        segments.insert(name((2, 1)));
         assert_eq!(history.oldest_in(&segments, 0x10), Lsn(0));
     }
 

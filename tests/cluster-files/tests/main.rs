@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 /// Options that the generator never writes, with the reason. `*` stands for all options of a table.
-const NEVER_WRITTEN: [(&str, &str, &str); 25] = [
+const NEVER_WRITTEN: [(&str, &str, &str); 27] = [
     ("[cluster]", "*", ENVIRONMENT),
     ("[quorum]", "*", ENVIRONMENT),
     ("[quorum.arbiter]", "*", ENVIRONMENT),
@@ -22,6 +22,8 @@ const NEVER_WRITTEN: [(&str, &str, &str); 25] = [
     ("[resources.NAME]", "max-unavailable", IMAGE),
     ("[resources.NAME]", "on-roll-out-failure", IMAGE),
     ("[resources.NAME]", "spread", IMAGE),
+    ("[resources.NAME]", "settings", "it needs PostgreSQL"),
+    ("[resources.NAME]", "hba", "it needs PostgreSQL"),
     (
         "[clones.NAME]",
         "on-roll-out-failure",

@@ -2,9 +2,11 @@
 
 use super::writer::{PREPARE, Writer};
 use crate::harness::hosts::{Hosts, NODES, SERVICE};
+use crate::harness::systemd_host::SystemdHost;
 use crate::harness::{debian_13, programs, systemd_host};
 use api::summary::{ClusterActivity, Summary};
 use std::path::Path;
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 /// Files that the tests require.
@@ -15,8 +17,23 @@ pub const FILES: &[&str] = &[
     "/usr/sbin/nft",
 ];
 
+/// Files for the tests with backups or a pooler.
+pub const FILES_OF_TOOLS: &[&str] =
+    &[FILES[0], FILES[1], FILES[2], FILES[3], "/usr/bin/pgbackrest", "/usr/sbin/pgbouncer"];
+
 /// Files for the tests with PostgreSQL 18, which comes from conda-forge.
-pub const FILES_18: &[&str] = &[FILES[0], FILES[1], FILES[2], FILES[3], "/usr/local/bin/micromamba"];
+pub const FILES_18: &[&str] = &[
+    FILES[0],
+    FILES[1],
+    FILES[2],
+    FILES[3],
+    "/usr/local/bin/micromamba",
+    "/usr/bin/mmdebstrap",
+    "/usr/bin/pgbackrest",
+];
+
+/// Directories with the programs of PostgreSQL 15 and 18.
+pub const PROGRAMS: [&str; 2] = ["/usr/lib/postgresql/15/bin", "/var/cache/paceline-e2e/postgresql-18/env/bin"];
 
 /// Data directory on each host.
 pub const DATA: &str = "/var/lib/postgresql/shop";
@@ -31,7 +48,7 @@ pub fn version_18() -> Result<String, String> {
         Path::new(cache),
         "rm -rf env; micromamba create -qy -p $PWD/env -c conda-forge postgresql=18",
     )?;
-    Ok(format!("params.bindir = \"{cache}/env/bin\""))
+    Ok(format!("params.bindir = \"{}\"", PROGRAMS[1]))
 }
 
 /// Runs SQL on the instance of a host. Builds of PostgreSQL have their sockets in different directories.
@@ -44,7 +61,7 @@ pub fn sql(hosts: &Hosts, node: &str, text: &str) -> Result<String, String> {
 
 /// Returns the primary, if this number of standbys streams from it.
 pub fn primary_with(hosts: &Hosts, standbys: usize) -> Option<&'static str> {
-    let count = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' HAVING NOT pg_is_in_recovery()";
+    let count = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND usename <> 'app' HAVING NOT pg_is_in_recovery()";
     NODES.into_iter().find(|node| sql(hosts, node, count) == Ok(standbys.to_string()))
 }
 
@@ -71,11 +88,23 @@ pub struct Database {
     pub hosts: Hosts,
     /// Number of standbys when all is well.
     pub standbys: usize,
+    /// `true` for PostgreSQL 18.
+    pub is_18: bool,
 }
 
 impl Database {
     /// Runs a test. `options` are further lines for the resource. The client writes to `addresses`.
     pub fn test(
+        options: &str,
+        addresses: &str,
+        test: impl FnOnce(&mut Database) -> Result<(), String>,
+    ) -> Result<(), String> {
+        Database::test_on(|_| Ok(()), options, addresses, test)
+    }
+
+    /// Runs a test on hosts that `furnish` has changed.
+    pub fn test_on(
+        furnish: impl Fn(&mut SystemdHost) -> Result<(), String>,
         options: &str,
         addresses: &str,
         test: impl FnOnce(&mut Database) -> Result<(), String>,
@@ -87,10 +116,16 @@ impl Database {
         );
         let hosts = Hosts::with_systemd("postgresql", &file, |host| {
             host.share(&programs::directory(), &programs::directory());
-            host.add_start_script("socket", "install -d -o postgres /run/postgresql")
+            host.add_start_script("socket", "install -d -o postgres /run/postgresql")?;
+            furnish(host)
         })?;
         let standbys = 2 - usize::from(options.contains("avoid"));
-        let mut it = Database { writer: Writer::start(&hosts, addresses)?, hosts, standbys };
+        let mut it = Database {
+            writer: Writer::start(&hosts, addresses)?,
+            hosts,
+            standbys,
+            is_18: options.contains(PROGRAMS[1]),
+        };
         it.prepare().and_then(|()| test(&mut it)).map_err(|error| format!("{}\n{error}", it.logs()))
     }
 
@@ -119,6 +154,42 @@ impl Database {
         self.hosts.paceline(node, &Vec::from_iter(words.split(' ')))
     }
 
+    /// Adds lines to the table of the resource, and applies the cluster file.
+    pub fn apply(&self, lines: &str) -> Result<String, String> {
+        let file = self.hosts.directory.join("draft.toml");
+        let _ = std::fs::remove_file(&file);
+        self.paceline(&format!("config draft {} --yes", file.display()))?;
+        let text = std::fs::read_to_string(&file).map_err(|error| error.to_string())?;
+        let text = text.replace("[resources.pg]", &format!("[resources.pg]\n{lines}"));
+        std::fs::write(&file, text).map_err(|error| error.to_string())?;
+        self.paceline(&format!("apply {} --yes --wait", file.display()))
+    }
+
+    /// Returns a command that runs a script as `postgres`, on the host of the clients.
+    pub fn client(&self, script: &str) -> Command {
+        let (network, programs) = (self.hosts.network_of("client"), PROGRAMS[usize::from(self.is_18)]);
+        let mut command = Command::new("ip");
+        command.args([
+            "netns",
+            "exec",
+            &network,
+            "setpriv",
+            "--reuid=postgres",
+            "--regid=postgres",
+            "--clear-groups",
+            "sh",
+            "-ec",
+        ]);
+        command.arg(format!("PATH={programs}:$PATH; {script}")).current_dir("/").env("PGPASSWORD", "secret");
+        command
+    }
+
+    /// Creates a directory of `postgres` on the real disk. All hosts have it at the returned path.
+    pub fn share(&self, name: &str) -> Result<String, String> {
+        let path = self.hosts.directory.join(name).display().to_string();
+        programs::run("install", &["-d", "-o", "postgres", "-m", "700", &path]).map(|_| path)
+    }
+
     pub fn summary(&self) -> Option<Summary> {
         serde_json::from_str(&self.paceline("status --json").ok()?).ok()
     }
@@ -133,7 +204,8 @@ impl Database {
     pub fn healthy_primary(&self) -> Option<&'static str> {
         self.summary()
             .filter(|it| it.activity == ClusterActivity::Idle && it.risks.is_empty() && it.reboots.is_complete())?;
-        self.paceline("node attribute").ok().filter(|it| !it.contains("INFINITY"))?;
+        let has_uncopied_slots = |attributes: &str| attributes.contains(":true");
+        self.paceline("node attribute").ok().filter(|it| !it.contains("INFINITY") && !has_uncopied_slots(it))?;
         primary_with(&self.hosts, self.standbys)
     }
 
@@ -207,7 +279,7 @@ impl Database {
 
     /// Reboots all hosts with `paceline cluster reboot`.
     pub fn reboot(&mut self) -> Result<(), String> {
-        let mut command = std::process::Command::new(programs::directory().join("paceline"));
+        let mut command = Command::new(programs::directory().join("paceline"));
         command
             .args(["cluster", "reboot", "--yes", "--socket"])
             .arg(self.hosts.directory.join("bundle/alpha/control.sock"));

@@ -73,7 +73,7 @@ pub fn of_hosts(options: &str) -> Result<(), String> {
 }
 
 pub fn of_instances(options: &str) -> Result<(), String> {
-    Database::test(options, SERVICE, |db| {
+    Database::test(&format!("{options}\nparams.may_differ = \"max_connections\""), SERVICE, |db| {
         for fault in ["pkill -KILL -x postgres", "pkill -KILL -f 'postgresql supervis[e]'", "pkill -STOP -x postgres"] {
             db.step(fault, |db, primary| {
                 db.shell(primary, fault)?;

@@ -1,10 +1,13 @@
-//! Random faults under writes. Up to three overlap, and then the cluster must recover without an operator.
+//! Random faults under writes. Up to three overlap, and then the cluster must recover without an operator. At the end, a
+//! restore of the first backup has every acknowledged write, and with PostgreSQL 18 a subscriber too.
 //!
 //! ```text
 //! e2e chaos --postgresql [--minutes N] [--seed N] [--version-18]
 //! ```
 
+use super::backup::Backups;
 use super::database::{Database, others, version_18, wait_for};
+use super::subscriber::Subscriber;
 use super::writer::EACH_HOST;
 use crate::harness::hosts::NODES;
 use fastrand::Rng;
@@ -52,19 +55,23 @@ pub fn run(words: &[String]) -> Result<(), String> {
     }
     println!("seed {seed}");
     Database::test(&options, EACH_HOST, |db| {
+        let backups = Backups::start(db)?;
+        let subscriber = db.is_18.then(|| Subscriber::start(db)).transpose()?;
         let (began, mut rng, mut counts) = (Instant::now(), Rng::with_seed(seed), BTreeMap::new());
         while began.elapsed().as_secs() < seconds {
             db.step(&format!("at {} s", began.elapsed().as_secs()), |db, primary| {
-                run_round(db, primary, &mut rng, &mut counts)
+                run_round(db, &backups, primary, &mut rng, &mut counts)
             })?;
         }
         println!("{counts:?}\n{} writes in {:.0?}, none lost", db.writer.count(), began.elapsed());
-        Ok(())
+        backups.check_restore(db).map(|()| println!("a restore of the first backup has all of them"))?;
+        subscriber.map_or(Ok(()), |it| it.check(db).map(|()| println!("so has the subscriber")))
     })
 }
 
 fn run_round(
     db: &mut Database,
+    backups: &Backups,
     primary: &'static str,
     rng: &mut Rng,
     counts: &mut BTreeMap<Fault, u32>,
@@ -73,6 +80,10 @@ fn run_round(
         InterruptedRewind, KilledProcess, Lag, Partition, PowerCut, PowerCuts, PowerCutsWithLag, Reboot, Switchover,
     };
     db.advance_log(primary, 1)?;
+    if rng.bool() {
+        println!("  the archiver of {primary} fails");
+        backups.stall(db, primary)?;
+    }
     let mut may_fence = false;
     for at in 0..rng.u8(1..=3) {
         let all = [
@@ -120,6 +131,7 @@ fn run_round(
         sleep(Duration::from_millis(rng.u64(..3000)));
     }
     NODES.iter().try_for_each(|it| db.drop_packets(it, None))?;
+    backups.resume();
     let (mut booted, mut healthy) = (BTreeSet::new(), 0);
     // A fault can take seconds to show.
     wait_for("the recovery", || {

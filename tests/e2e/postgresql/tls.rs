@@ -48,3 +48,32 @@ pub fn impostors(options: &str) -> Result<(), String> {
         .map(drop)
     })
 }
+
+/// With `ca_file`, an instance follows only a server whose certificate is signed for its address.
+pub fn certificates(options: &str) -> Result<(), String> {
+    Database::test(options, SERVICE, |db| {
+        let (shared, new) =
+            (db.share("authority")?, "openssl req -x509 -noenc -newkey ec -pkeyopt ec_paramgen_curve:P-256");
+        let sign = |db: &Database, node, address: &str| {
+            let files = format!("-CA {shared}/ca.crt -CAkey {shared}/ca.key -out server.crt -keyout server.key");
+            let script = format!("cd {DATA} && {new} {files} -subj /CN=db -addext subjectAltName=IP:{address}");
+            db.shell(node, &format!("{script} && chown postgres server.*")).map(drop)
+        };
+        let address = |node| format!("10.77.0.{}", NODES.iter().position(|it| *it == node).unwrap_or(0) + 1);
+        db.shell("alpha", &format!("cd {shared} && {new} -subj /CN=ca -out ca.crt -keyout ca.key"))?;
+        NODES.into_iter().try_for_each(|node| sign(db, node, &address(node)))?;
+        db.step("own certificates", |db, _| db.apply("settings.ssl = \"on\"").map(drop))?;
+        db.step("ca_file", |db, _| db.apply(&format!("params.ca_file = \"{shared}/ca.crt\"")).map(drop))?;
+        db.step("a certificate for another address", |db, primary| {
+            let reload = |db: &Database| {
+                db.sql(primary, "SELECT pg_reload_conf(), pg_sleep(1)").and_then(|_| disconnect(db, primary))
+            };
+            sign(db, primary, SERVICE).and_then(|()| reload(db))?;
+            db.await_status("does not match host name")?;
+            sign(db, primary, &address(primary)).and_then(|()| reload(db))
+        })?;
+        db.step("a rewind keeps the key", super::faults::power_cut)?;
+        db.step("switchover", switchover)?;
+        db.step("switchover", switchover).map(drop)
+    })
+}

@@ -24,6 +24,8 @@ pub enum ProblemKind {
     Clock,
     /// A part of the configuration cannot be applied.
     Configuration,
+    /// The archive, the slots, the settings or the disk of a database are at risk.
+    Database,
     /// A node cannot store changes of the configuration.
     Disk,
     /// A node cannot be fenced, or fencing is disabled.
@@ -61,7 +63,7 @@ pub enum ProblemKind {
 
 impl ProblemKind {
     /// All kinds that this release knows, each with its name and the title of a problem that has no better one.
-    pub const ALL: [(ProblemKind, &'static str, &'static str); 24] = [
+    pub const ALL: [(ProblemKind, &'static str, &'static str); 25] = [
         (ProblemKind::NoQuorum, "no-quorum", "there is no quorum"),
         (ProblemKind::Node, "node", "a node is missing"),
         (ProblemKind::Service, "service", "a service has a problem"),
@@ -71,6 +73,7 @@ impl ProblemKind {
         (ProblemKind::Certificate, "certificate", "keys need attention"),
         (ProblemKind::Clock, "clock", "a clock is wrong"),
         (ProblemKind::Configuration, "configuration", "the configuration needs attention"),
+        (ProblemKind::Database, "database", "a database needs attention"),
         (ProblemKind::Disk, "disk", "a disk has a problem"),
         (ProblemKind::Fencing, "fencing", "fencing is at risk"),
         (ProblemKind::Job, "job", "a job has a problem"),

@@ -1,11 +1,12 @@
 //! Files of the data directory, and those of the agent next to it.
 
-use super::Result;
+use super::error::cannot;
 use super::limits::LIMITS;
-use super::server::STANDBY_SIGNAL;
-use super::settings::{Settings, cannot};
+use super::server::{RECOVERY_SIGNAL, STANDBY_SIGNAL};
+use super::settings::Settings;
+use super::{Error, Result};
 use nix::libc::{O_NOCTTY, O_NONBLOCK};
-use postgresql::{Lsn, Position};
+use postgresql::{History, Lsn, Position};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
 use std::os::unix::fs::OpenOptionsExt;
@@ -17,11 +18,16 @@ pub(super) const REWINDING: &str = "rewinding";
 /// Maximum size of a text file, in bytes.
 const MAX_TEXT: u64 = 16 << 20;
 
+/// Free bytes that are enough for a disk of any size. A smaller one needs a tenth.
+const ENOUGH_FREE: u64 = 4 << 30;
+
 /// Content of a data directory whose server does not run.
 pub(super) enum Content {
     Empty,
     /// A rewind was interrupted.
     Damaged,
+    /// Backup that an operator has prepared for a restore.
+    Backup,
     /// Files that are no database.
     Other,
     Database(Control),
@@ -47,6 +53,7 @@ pub(super) fn inspect(settings: &Settings) -> Result<Content> {
     match fs::read_dir(&settings.data).map(|mut entries| entries.next().is_none()) {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(cannot("read", &settings.data)(error)),
         Err(_) | Ok(true) => Ok(Content::Empty),
+        Ok(false) if settings.data.join(RECOVERY_SIGNAL).exists() => Ok(Content::Backup),
         Ok(false) if settings.work.join(REWINDING).exists() => Ok(Content::Damaged),
         Ok(false) if !settings.data.join("PG_VERSION").exists() => Ok(Content::Other),
         Ok(false) => read_control(settings).map(Content::Database),
@@ -74,9 +81,7 @@ pub(super) fn read_control(settings: &Settings) -> Result<Control> {
             segment_size: value("Bytes per WAL segment")?.parse().ok()?,
         })
     };
-    read()
-        .filter(|_| !text.contains("WARNING"))
-        .ok_or_else(|| "the control file is damaged, or belongs to another version".to_owned())
+    read().filter(|_| !text.contains("WARNING")).ok_or(Error::DamagedControl)
 }
 
 /// Opens a regular file or a directory. Never waits for the writer of a FIFO.
@@ -114,6 +119,28 @@ pub(super) fn sync(path: &Path) -> Result {
     path.ancestors().take(2).try_for_each(|it| open(it)?.sync_all()).map_err(cannot("write", path))
 }
 
+/// Deletes a file or directory, if it exists.
+pub(super) fn delete(path: &Path) -> Result {
+    let Ok(kind) = path.symlink_metadata() else { return Ok(()) };
+    if kind.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }.map_err(cannot("delete", path))?;
+    sync(&path.with_file_name(""))
+}
+
+/// Returns the size of the tables in bytes, without other tablespaces.
+pub(super) fn measure(settings: &Settings) -> u64 {
+    let entries = |path: PathBuf| fs::read_dir(path).into_iter().flatten().flatten();
+    let files = entries(settings.data.join("base")).flat_map(|database| entries(database.path()));
+    files.filter_map(|it| Some(it.metadata().ok()?.len())).sum()
+}
+
+/// Returns the directory of the data or of the WAL, if its disk is almost full.
+pub(super) fn find_low_space(settings: &Settings) -> Option<PathBuf> {
+    [settings.data.clone(), settings.data.join("pg_wal")].into_iter().find(|path| {
+        nix::sys::statvfs::statvfs(path)
+            .is_ok_and(|it| it.blocks_available() < (it.blocks() / 10).min(ENOUGH_FREE / it.fragment_size().max(1)))
+    })
+}
+
 /// Returns the names in a directory, sorted.
 pub(super) fn names_in(directory: &Path) -> Vec<String> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
@@ -123,7 +150,7 @@ pub(super) fn names_in(directory: &Path) -> Vec<String> {
 }
 
 fn history_path(settings: &Settings, timeline: u32) -> PathBuf {
-    settings.data.join(format!("pg_wal/{timeline:08X}.history"))
+    settings.data.join("pg_wal").join(History::file_name(timeline))
 }
 
 /// Returns the text of a timeline's history; empty if there is none.

@@ -8,9 +8,13 @@
 //! kernel reports ([`processes`]). The supervisor reaches the daemon through a [`relay`].
 
 mod access;
+mod archive;
 mod directory;
+mod error;
+mod files;
+mod handover;
+mod host_files;
 mod limits;
-mod offer;
 mod peers;
 mod primary;
 mod processes;
@@ -24,8 +28,10 @@ mod server;
 mod settings;
 mod standby;
 mod supervisor;
+mod validation;
 mod wal;
 
+use error::Error;
 use nix::sys::signal::{Signal, killpg};
 use requests::{Reply, Request};
 use resource_agents::Outcome;
@@ -42,8 +48,7 @@ const SUPERVISE: &str = "supervise";
 /// Action that runs the relay.
 const RELAY: &str = "relay";
 
-/// Result with an error message for operators.
-type Result<T = ()> = std::result::Result<T, String>;
+type Result<T = ()> = std::result::Result<T, Error>;
 
 /// Runs an OCF action; returns the exit status.
 pub fn run(action: &str) -> u8 {
@@ -54,7 +59,7 @@ pub fn run(action: &str) -> u8 {
         Ok(settings) => run_action(action, settings),
         // Nothing can have started with these parameters. If it has, the daemon finds its processes.
         Err(_) if matches!(action, "monitor" | "stop") => (Outcome::NotRunning, None),
-        Err(why) => (Outcome::InvalidParameter, Some(why)),
+        Err(why) => (Outcome::InvalidParameter, Some(why.to_string())),
     };
     let _ = reason.map(|reason| writeln!(std::io::stderr(), "ocf-exit-reason:{reason}"));
     outcome.code() as u8
@@ -63,7 +68,10 @@ pub fn run(action: &str) -> u8 {
 fn run_action(action: &str, settings: Settings) -> Reply {
     let timeout = settings.timeout;
     let reply = match action {
-        "validate-all" => settings.become_owner().and_then(|it| it.check()).map(|()| (Outcome::Ok, None)),
+        "validate-all" => settings
+            .become_owner()
+            .and_then(|it| it.check().and_then(|()| validation::check(&it)))
+            .map(|()| (Outcome::Ok, None)),
         SUPERVISE => supervisor::run(settings).map(|()| (Outcome::Ok, None)),
         RELAY => relay::run(&settings).map(|()| (Outcome::Ok, None)),
         "start" => {
@@ -72,6 +80,7 @@ fn run_action(action: &str, settings: Settings) -> Reply {
         "monitor" => {
             requests::send(&settings, Request::Monitor, timeout / 2).or_else(|why| state_without_reply(settings, why))
         }
+        "reload-agent" => requests::send(&settings, Request::Reload(settings.reloadable.clone()), timeout),
         "promote" => requests::send(&settings, Request::Promote, timeout),
         "demote" => requests::send(&settings, Request::Demote(timeout / 2), timeout * 2 / 3)
             .or_else(|_| stop(&settings, timeout / 6)),
@@ -82,11 +91,12 @@ fn run_action(action: &str, settings: Settings) -> Reply {
         }
         _ => Ok((Outcome::Unimplemented, None)),
     };
-    reply.unwrap_or_else(|why| (Outcome::Error, Some(why)))
+    reply.unwrap_or_else(|why| (Outcome::Error, Some(why.to_string())))
 }
 
 /// Returns the state of an instance whose supervisor does not reply. One that has crashed counts as stopped.
-fn state_without_reply(settings: Settings, why: String) -> Result<Reply> {
+fn state_without_reply(settings: Settings, why: Error) -> Result<Reply> {
+    let why = why.to_string();
     Ok(match (processes::find(&settings).is_empty(), kill_supervisor(&settings)) {
         (true, false) => (Outcome::NotRunning, None),
         (false, _) if !settings.become_owner()?.data.join(server::STANDBY_SIGNAL).exists() => {

@@ -2,7 +2,7 @@
 //! start, or pauses its replay. It then gets the values of its control file until its promotion.
 
 use super::query::Sessions;
-use super::settings::{Settings, output};
+use super::settings::Settings;
 use super::{Result, directory, server};
 
 /// Names of the settings, and their labels in the output of `pg_controldata`.
@@ -25,7 +25,7 @@ fn find_low(settings: &Settings, mut read: impl FnMut(&str) -> Result<String>) -
 
 /// Returns the options without which the server does not start as a standby.
 pub(super) fn raised_options(settings: &Settings) -> Vec<String> {
-    find_low(settings, |name| output(&mut server::command(settings, &["-C", name])))
+    find_low(settings, |name| server::show(settings, name))
 }
 
 /// Returns `true` if the running standby needs a restart with these options.

@@ -2,7 +2,7 @@
 <resource-agent name="postgresql">
   <version>1.1</version>
   <shortdesc lang="en">replicated PostgreSQL 15 to 18</shortdesc>
-  <longdesc lang="en">Runs a primary with synchronous standbys, in a promotable clone. See docs/postgresql.md.</longdesc>
+  <longdesc lang="en">Runs a primary with synchronous standbys. See docs/postgresql.md.</longdesc>
   <parameters>
     <parameter name="datadir" required="1" unique-group="directory">
       <longdesc lang="en">Data directory. If it is missing or empty, the agent creates it.</longdesc>
@@ -32,6 +32,26 @@
       <longdesc lang="en">User of the host that owns the data. It must be able to log in as a superuser without a password.</longdesc>
       <content type="string" default="postgres"/>
     </parameter>
+    <parameter name="ca_file">
+      <longdesc lang="en">Certificates of authorities. If set, the certificate of each instance must be signed by one, for the first address of its node.</longdesc>
+      <content type="string"/>
+    </parameter>
+    <parameter name="may_differ" reloadable="1">
+      <longdesc lang="en">Names of settings, or pg_hba.conf, in which the hosts differ on purpose; separated by spaces.</longdesc>
+      <content type="string"/>
+    </parameter>
+    <parameter name="settings" reloadable="1">
+      <longdesc lang="en">Lines of postgresql.conf that need no restart. The option `settings` of the resource sets this.</longdesc>
+      <content type="string"/>
+    </parameter>
+    <parameter name="startup_settings">
+      <longdesc lang="en">Lines of postgresql.conf that need a restart. The option `settings` of the resource sets this.</longdesc>
+      <content type="string"/>
+    </parameter>
+    <parameter name="hba" reloadable="1">
+      <longdesc lang="en">Lines of pg_hba.conf. The option `hba` of the resource sets this.</longdesc>
+      <content type="string"/>
+    </parameter>
   </parameters>
   <actions>
     <action name="start" timeout="30s"/>
@@ -40,6 +60,7 @@
     <action name="demote" timeout="120s"/>
     <action name="monitor" timeout="20s" interval="1s" role="Promoted"/>
     <action name="monitor" timeout="20s" interval="2s" role="Unpromoted"/>
+    <action name="reload-agent" timeout="30s"/>
     <action name="validate-all" timeout="15s"/>
     <action name="meta-data" timeout="5s"/>
   </actions>

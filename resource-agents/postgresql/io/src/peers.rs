@@ -1,14 +1,15 @@
 //! Exchange with the other instances, through attributes of the cluster.
 
-use super::Result;
+use super::files::Digests;
 use super::settings::Settings;
+use super::{Error, Result};
 use api::control::{ControlRequest, EventQuery};
-use api::replication::{FORCE_PROMOTION, Lags, REPLICATION, REPLICATION_LAG, Replication};
+use api::replication::{FORCE_PROMOTION, Lags, OF_PRIMARY, REPLICATION, Replication};
 use api::summary::{NodeCondition, ResourceSummary, Summary};
 use api::{Attribute, AttributeTarget};
 use client::{Client, DaemonOptions, Failure, Output, TemporaryAttributes};
 use config::{Address, Config, NodeId};
-use postgresql::{Data, Nodes, Record};
+use postgresql::{Archive, Data, Nodes, Record, Slots};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,6 +43,22 @@ pub(super) struct Report {
     /// Promotions that had begun when `data` was read.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) seen: BTreeSet<u64>,
+    /// State of the archive, if there is no primary.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) archive: Option<Archive>,
+    /// `true` if an operator has prepared the data directory for a restore, and no primary has run since.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_restore: bool,
+}
+
+/// State that only a primary reports, in the order of [`OF_PRIMARY`]. Each part is `None` until it is known.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct OfPrimary {
+    pub(super) lags: Option<Lags>,
+    /// State of the archive, as a list with at most one item.
+    pub(super) archive: Option<Vec<Archive>>,
+    pub(super) slots: Option<Slots>,
+    pub(super) settings: Option<Digests>,
 }
 
 /// State of the database in the cluster.
@@ -56,6 +73,8 @@ pub(super) struct Snapshot {
     pub(super) hosts: Vec<String>,
     /// `true` if an operator has forced the promotion of this instance.
     pub(super) is_forced: bool,
+    /// State of the recorded primary, if it runs on another node.
+    pub(super) of_primary: OfPrimary,
 }
 
 impl Snapshot {
@@ -89,11 +108,15 @@ fn members_in(config: &Config) -> Members {
 /// Returns the reports of members in this attribute. A remote node can set any value.
 fn reports_in(attributes: &TemporaryAttributes, name: &str, members: &Members) -> BTreeMap<NodeId, Report> {
     let reports = members.iter().filter_map(|(node, hosts)| {
-        let mut report: Report = serde_json::from_str(attributes.get(node)?.get(name)?).ok()?;
+        let mut report: Report = parse(attributes.get(node)?.get(name))?;
         report.endpoint.host.clone_from(hosts.first()?);
         Some((node.clone(), report))
     });
     reports.collect()
+}
+
+fn parse<T: serde::de::DeserializeOwned>(attribute: Option<&String>) -> Option<T> {
+    serde_json::from_str(attribute?).ok()
 }
 
 fn connect() -> std::result::Result<Client, Failure> {
@@ -121,8 +144,8 @@ impl Peers {
     }
 
     fn call<T>(&mut self, request: impl FnOnce(&mut Client) -> std::result::Result<T, Failure>) -> Result<T> {
-        let mut client = self.client.take().map_or_else(connect, Ok).map_err(|failure| failure.to_string())?;
-        let reply = request(&mut client).map_err(|failure| failure.to_string())?;
+        let mut client = self.client.take().map_or_else(connect, Ok).map_err(Error::of_cluster)?;
+        let reply = request(&mut client).map_err(Error::of_cluster)?;
         self.client = Some(client);
         Ok(reply)
     }
@@ -137,11 +160,23 @@ impl Peers {
         let name = self.attribute_name(REPLICATION);
         let text = self.call(Client::request_config_text)?.0;
         if text != self.file.0 {
-            let members = members_in(&config::parse_stored(&text).config.ok_or("cannot read the cluster file")?);
+            let members = members_in(
+                &config::parse_stored(&text).config.ok_or(Error::of_cluster("cannot read the cluster file"))?,
+            );
             self.file = (text, members);
         }
+        let record: Option<Record> = parse(permanent.cluster.get(&name));
+        let primary =
+            record.as_ref().filter(|it| self.file.1.contains_key(&it.primary)).and_then(|it| nodes.get(&it.primary));
+        let [_, archive, slots, settings] = OF_PRIMARY.map(|prefix| primary?.get(&self.attribute_name(prefix)));
         Ok(Snapshot {
-            record: permanent.cluster.get(&name).and_then(|text| serde_json::from_str(text).ok()),
+            record,
+            of_primary: OfPrimary {
+                lags: None,
+                archive: parse(archive),
+                slots: parse(slots),
+                settings: parse(settings),
+            },
             reports: reports_in(&nodes, &name, &self.file.1),
             is_forced: self.own.get(&self.attribute_name(FORCE_PROMOTION)).is_some_and(|value| value == "true"),
             nodes: self.file.1.keys().filter(|it| **it != self.node).cloned().collect(),
@@ -154,22 +189,36 @@ impl Peers {
         if self.own.get(&name) != value.as_ref() {
             let attribute = Attribute { subject, name, value };
             self.call(|it| it.request_change(&ControlRequest::SetAttribute { attribute: attribute.clone() }))?;
-            attribute.set_in(&mut self.own).map_err(|refused| refused.message)?;
+            attribute.set_in(&mut self.own).map_err(|refused| Error::Cluster(refused.message))?;
         }
         Ok(())
     }
 
     /// Sets the attributes of this instance. Without a `score`, no constraint can get it promoted.
-    pub(super) fn publish(&mut self, report: &Report, score: Option<u32>, lags: Option<&Lags>) -> Result {
+    pub(super) fn publish(&mut self, mut report: Report, score: Option<u32>) -> Result {
+        let is_too_long = |it: &Report| json!(it).to_string().len() > api::MAX_ATTRIBUTE_VALUE;
+        while is_too_long(&report)
+            && (report.replication.risks.pop().is_some() || report.replication.missing_slots.pop_last().is_some())
+        {
+        }
         self.set(REPLICATION, Some(json!(report).to_string()))?;
-        self.set(SCORE, Some(score.map_or_else(|| "-INFINITY".to_owned(), |it| it.to_string())))?;
-        self.set(REPLICATION_LAG, lags.map(|it| json!(it).to_string()))
+        self.set(SCORE, Some(score.map_or_else(|| "-INFINITY".to_owned(), |it| it.to_string())))
+    }
+
+    /// Sets the attributes of a primary.
+    pub(super) fn share(&mut self, OfPrimary { lags, archive, slots, settings }: &OfPrimary) -> Result {
+        let values = [json!(lags), json!(archive), json!(slots), json!(settings)];
+        let mut all = OF_PRIMARY.into_iter().zip(values);
+        all.try_for_each(|(prefix, value)| self.set(prefix, (!value.is_null()).then(|| value.to_string())))
     }
 
     /// Deletes the attributes of this instance.
     pub(super) fn withdraw(&mut self) -> Result {
         self.read()?;
-        [SCORE, REPLICATION, REPLICATION_LAG, FORCE_PROMOTION].into_iter().try_for_each(|prefix| self.set(prefix, None))
+        [SCORE, REPLICATION, FORCE_PROMOTION]
+            .into_iter()
+            .chain(OF_PRIMARY)
+            .try_for_each(|prefix| self.set(prefix, None))
     }
 
     /// Returns when a quorum has stored the record.
@@ -188,7 +237,7 @@ impl Peers {
     /// Checks that this node can run an instance.
     pub(super) fn check_member(&mut self) -> Result {
         let is_member = self.read().map(|_| self.file.1.contains_key(&self.node))?;
-        is_member.then_some(()).ok_or("a remote node cannot record a promotion; add it to `avoid` of the clone".into())
+        is_member.then_some(()).ok_or(Error::RemoteNode)
     }
 
     fn own_row<'s>(&self, summary: &'s Summary) -> Option<&'s ResourceSummary> {
@@ -207,7 +256,7 @@ impl Peers {
     /// Returns the nodes that get an instance, and those that may get one when they are online.
     pub(super) fn possible_nodes(&mut self) -> Result<Nodes> {
         let summary = self.call(Client::request_status)?;
-        let row = self.own_row(&summary).filter(|it| !it.planned.is_empty()).ok_or("the cluster has no plan yet")?;
+        let row = self.own_row(&summary).filter(|it| !it.planned.is_empty()).ok_or(Error::NoPlan)?;
         let possible = summary.nodes.iter().filter(|node| {
             node.state != NodeCondition::Online
                 || row.planned.iter().any(|it| it.node == node.name)

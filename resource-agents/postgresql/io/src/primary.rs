@@ -1,16 +1,23 @@
-//! Steps of the primary: it chooses and records its synchronous standbys, and measures their lag.
+//! Steps of the primary: it chooses and records its synchronous standbys, and shares what its successor needs.
 
+use super::archive::Archiving;
+use super::files::list_names;
+use super::peers::OfPrimary;
 use super::query::{self, State};
 use super::relay::Call;
+use super::server::Replicating;
 use super::supervisor::{GRACE, Instance};
-use super::{Result, offer, server};
-use api::replication::{Lags, ReplicationState};
-use postgresql::{Lsn, Progress, Step, Synchronous};
+use super::{Error, Result, server};
+use api::replication::{DatabaseRisk, Lags, ReplicationState};
+use postgresql::{LocalSlots, Lsn, Nodes, Position, Progress, SCORE, Slots, Step, Synchronous};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 /// Time for which a promotion waits for its first standby, so that another failover is possible when clients arrive.
 const STANDBY_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Time for which the loss of a slot is a risk, unless an operator creates it again.
+const LOSS_TIME: Duration = Duration::from_secs(3600);
 
 pub(super) struct Primary {
     synchronous: Synchronous,
@@ -21,17 +28,25 @@ pub(super) struct Primary {
     /// Checkpoint that was requested for this.
     checkpoint: Option<JoinHandle<Result>>,
     /// Start of the timeline.
-    start: Lsn,
+    start: Position,
     /// End of the log at the last step.
     last_end: Lsn,
     /// Last time at which a standby could confirm writes.
     replicated: Instant,
-    pub(super) lags: Lags,
+    lags: Lags,
+    /// `true` if the server has replied in the last step.
+    pub(super) has_replied: bool,
+    /// `true` once the handover of the instance has the state of this primary.
+    has_taken_over: bool,
+    archiving: Option<Archiving>,
+    /// Slots of the previous primary that this one has never had, and the time of the promotion.
+    lost_slots: (Slots, Instant),
 }
 
 impl Primary {
-    pub(super) fn new(it: &mut Instance, synchronous: Synchronous, start: Lsn) -> Primary {
-        (it.report.data, it.report.seen, it.score) = (None, [].into(), Some(offer::SCORE + 1));
+    pub(super) fn new(it: &mut Instance, synchronous: Synchronous, start: Position) -> Primary {
+        (it.report.data, it.report.seen, it.score) = (None, [].into(), Some(SCORE + 1));
+        (it.report.archive, it.report.is_restore) = (None, false);
         it.set_state(ReplicationState::Primary, None);
         Primary {
             synchronous,
@@ -39,9 +54,13 @@ impl Primary {
             needs_checkpoint: false,
             checkpoint: None,
             start,
-            last_end: start,
+            last_end: start.lsn,
             replicated: Instant::now(),
             lags: Lags::new(),
+            has_replied: false,
+            has_taken_over: false,
+            archiving: None,
+            lost_slots: (it.handover.slots.clone(), Instant::now()),
         }
     }
 
@@ -55,10 +74,16 @@ impl Primary {
     }
 
     pub(super) fn step(&mut self, it: &mut Instance) {
-        let result = it.read_state(false).and_then(|state| self.choose_standbys(it, &state).map(|()| state));
+        let state = it.read_state(false);
+        // The WAL that the archive lacks is marked before its slot is dropped.
+        let archived = state.as_ref().map_or(Ok(()), |state| self.prepare_handover(it, state));
+        let result = state.and_then(|mut state| self.choose_standbys(it, &mut state).map(|()| state));
+        self.has_replied = result.is_ok();
         let is_alone = self.replicated.elapsed() > GRACE;
         let (state, problem) = match result {
-            Err(why) if it.failure.is_some() => (ReplicationState::Waiting, Some(format!("has failed: {why}"))),
+            Err(why) if it.failure.is_some() => {
+                (ReplicationState::Waiting, Some(format!("has failed: {}", why.describe(&it.settings.name))))
+            }
             Err(why) => (ReplicationState::Primary, is_alone.then(|| format!("cannot check its standbys: {why}"))),
             Ok(_) if self.synchronous.configured.is_empty() => (
                 ReplicationState::Primary,
@@ -74,21 +99,62 @@ impl Primary {
             ),
             Ok(state) => (
                 ReplicationState::Primary,
-                state
-                    .unsafe_settings
-                    .map(|it| format!("can lose acknowledged writes, because it has {it}"))
-                    .or_else(|| describe_full_disk(it)),
+                state.unsafe_settings.map(|it| format!("can lose acknowledged writes, because it has {it}")),
             ),
         };
         it.set_state(state, problem);
+        let lost = list_names(self.lost_slots.0.keys()).filter(|_| self.has_taken_over);
+        let risks =
+            self.archiving.iter().flat_map(Archiving::risks).chain(archived.err().map(|_| DatabaseRisk::ArchiverFails));
+        it.report.replication.risks.extend(risks.chain(lost.map(|names| DatabaseRisk::SlotsLost { names })));
     }
 
-    fn choose_standbys(&mut self, it: &mut Instance, state: &State) -> Result {
+    /// Updates the archive, and what the successor needs.
+    fn prepare_handover(&mut self, it: &mut Instance, state: &State) -> Result {
+        let is_recent = self.lost_slots.1.elapsed() < LOSS_TIME;
+        self.lost_slots.0 = postgresql::missing_slots(&state.slots, &self.lost_slots.0);
+        self.lost_slots.0.retain(|name, _| is_recent && !state.slots.get(name).is_some_and(|it| it.is_valid));
+        it.handover.slots = postgresql::shared_slots(&state.slots);
+        if let Some(archiver) = &state.archiver {
+            let (earlier, system) = (it.handover.archive, self.synchronous.record.system);
+            let archiving = match &mut self.archiving {
+                Some(known) => known,
+                none => none.insert(Archiving::inherit(&it.settings, earlier, system, self.start, state.segment_size)?),
+            };
+            archiving.step(&it.settings, &mut it.sessions, archiver)?;
+        }
+        (it.handover.archive, self.has_taken_over) = (self.archiving.as_ref().map(Archiving::archive), true);
+        // A standby can use its copy of a slot only when the consumer has passed such a record.
+        if it.cluster.reports.values().any(|other| other.replication.missing_slots.values().any(|follows| *follows)) {
+            let _ = it.sessions.run("SELECT pg_log_standby_snapshot();");
+        }
+        Ok(())
+    }
+
+    /// Returns the state for the attributes.
+    pub(super) fn share(&self, it: &Instance) -> OfPrimary {
+        OfPrimary {
+            lags: Some(self.lags.clone()),
+            archive: self.has_taken_over.then(|| it.handover.archive.into_iter().collect()),
+            slots: self.has_taken_over.then(|| it.handover.slots.clone()),
+            settings: Some(it.files.digests.clone()),
+        }
+    }
+
+    /// Returns the last state for the successor, after the shutdown of the server.
+    pub(super) fn hand_over(mut self, it: &mut Instance) -> OfPrimary {
+        it.handover.archive =
+            self.archiving.take().map(|archiving| archiving.finish(&it.settings)).or(it.handover.archive);
+        it.handover.store(&it.settings);
+        OfPrimary { lags: None, settings: None, ..self.share(it) }
+    }
+
+    fn choose_standbys(&mut self, it: &mut Instance, state: &mut State) -> Result {
         let Synchronous { record, configured, .. } = &self.synchronous;
         if let Some(later) =
             it.cluster.record.as_ref().filter(|it| it.system == record.system && it.timeline > record.timeline)
         {
-            return Err(it.failure.insert(format!("{} was promoted later", later.primary)).clone());
+            return Err(it.failure.insert(Error::Superseded(later.primary.clone())).clone());
         }
         if state.standby_names != server::standby_names(configured) {
             server::reload(&it.settings);
@@ -104,7 +170,7 @@ impl Primary {
                 it.relay.call::<()>(&Call::Store(self.synchronous.record.clone()))?;
                 self.must_store = false;
             }
-            server::configure(&it.settings, None, &self.synchronous.configured)?;
+            configure(it, &self.synchronous.configured, &self.synchronous.record.standbys, &mut state.slots)?;
             self.needs_checkpoint |= self.synchronous.configured.is_empty();
             if self.needs_checkpoint {
                 let is_synchronous =
@@ -145,7 +211,7 @@ impl Primary {
         self.lags = senders.clone().filter_map(|(node, it)| Some((node.clone(), lag(it.replayed?)))).collect();
         let last_end = std::mem::replace(&mut self.last_end, state.lsn);
         let streaming = senders.filter_map(|(node, sender)| {
-            let flushed = sender.flushed.filter(|flushed| sender.is_streaming && *flushed > self.start)?;
+            let flushed = sender.flushed.filter(|flushed| sender.is_streaming && *flushed > self.start.lsn)?;
             // The connection to a lost host remains for seconds. If only its daemon restarts, the standby keeps up.
             (it.cluster.reports.contains_key(node) || flushed >= last_end).then(|| (node.clone(), flushed))
         });
@@ -159,9 +225,16 @@ impl Primary {
     }
 }
 
-/// Returns a problem if the disk of the data directory has less room than two segments of the WAL need.
-fn describe_full_disk(it: &Instance) -> Option<String> {
-    let disk = nix::sys::statvfs::statvfs(&it.settings.data).ok()?;
-    (disk.blocks_available().saturating_mul(disk.fragment_size()) < 32 << 20)
-        .then(|| format!("cannot write much longer: the disk of {} is full", it.settings.data.display()))
+/// Passes the synchronous standbys to the server. A consumer of a failover slot gets only the changes that these and the
+/// `recorded` ones have, so that it is never ahead of the next primary.
+pub(super) fn configure(it: &mut Instance, standbys: &Nodes, recorded: &Nodes, slots: &mut LocalSlots) -> Result {
+    let mut wanted = postgresql::standby_slots(slots, &(&(standbys | recorded) - &[it.settings.node.clone()].into()));
+    let changes = postgresql::plan_primary(slots, &wanted);
+    if !changes.is_empty() {
+        it.change_slots(changes);
+        *slots = it.sessions.read_state()?.slots;
+    }
+    // Some versions refuse the name of a missing slot.
+    wanted.retain(|name| slots.contains_key(name));
+    it.configure(&Replicating::To(standbys, &wanted))
 }

@@ -2,7 +2,7 @@
 //! can choose its name and its arguments, and the owner can write any ID into `postmaster.pid`.
 
 use super::settings::Settings;
-use super::{Result, directory};
+use super::{Error, Result, directory};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, geteuid};
 use std::fs::{self, File, Metadata};
@@ -86,5 +86,5 @@ pub(super) fn shut_down(settings: &Settings, clean_timeout: Duration) -> Result 
     let timeout = EXIT_TIMEOUT.max(clean_timeout / 2);
     // The second round has the children that were started during the first.
     let [_, has_ended] = [(); 2].map(|()| ends_after(Signal::SIGKILL, find(settings), timeout));
-    has_ended.then_some(()).ok_or_else(|| "the server cannot be killed; its disk may hang".to_owned())
+    has_ended.then_some(()).ok_or(Error::Unkillable)
 }

@@ -2,13 +2,13 @@
 //! cluster has ended the old primary.
 
 use super::peers::Report;
-use super::primary::Primary;
+use super::primary::{self, Primary};
 use super::query::{self, State};
 use super::relay::Call;
 use super::requests::Caller;
 use super::standby::Standby;
 use super::supervisor::Instance;
-use super::{Result, directory, processes, server};
+use super::{Error, Result, directory, processes, server};
 use api::join_names;
 use api::replication::ReplicationState;
 use postgresql::{Comparison, Data, Nodes, Position, Record, Synchronous, compare};
@@ -31,7 +31,7 @@ impl Promotion {
     pub(super) fn begin(it: &mut Instance, caller: Caller) -> Promotion {
         it.report.promotion = Some(fastrand::u64(..));
         // The others read their positions while this instance does. The next step tries again.
-        let _ = it.relay.call::<()>(&Call::Publish(it.report.clone(), it.score, None));
+        let _ = it.relay.call::<()>(&Call::Publish(it.report.clone(), it.score));
         Promotion { caller, progress: (None, Instant::now()) }
     }
 
@@ -62,12 +62,12 @@ impl Promotion {
                 let record = new_record(it, system, Position { lsn, ..end });
                 match it.relay.call(&Call::Store(record.clone())) {
                     Ok(()) => return promote(it, record, standby).map(Some),
-                    Err(why) => format!("cannot record the promotion: {why}"),
+                    Err(why) => Error::NotRecorded(why.into()),
                 }
             }
-            (_, None) => "the server does not report its position".to_owned(),
-            (Ok(Comparison::Complete(source, _)), _) => format!("cannot fetch the last writes from {source}"),
-            (Ok(_), _) => "instances that may have the last writes do not report".to_owned(),
+            (_, None) => Error::NoPosition,
+            (Ok(Comparison::Complete(source, _)), _) => Error::NotFetched(source),
+            (Ok(_), _) => Error::NoReports,
             (Err(why), _) => why,
         };
         if waited > STALL_TIMEOUT || it.failure.is_some() { Err(why) } else { Ok(None) }
@@ -94,7 +94,13 @@ pub(super) fn compare_reports(it: &mut Instance) -> Result<Comparison> {
     let reports = it.cluster.reports.iter().filter(|(_, other)| is_fresh(it, other)).chain([(me, &it.report)]);
     let known = BTreeMap::from_iter(reports.filter_map(|(node, report)| Some((node.clone(), report.data?))));
     let is_first = it.cluster.reports.values().all(|other| other.data == Some(Data::Empty));
-    Ok(match (compare(it.cluster.record.as_ref(), &known, &all), it.report.data.filter(|_| it.cluster.is_forced)) {
+    let restores = restoring_nodes(it);
+    let comparison = if restores.is_empty() {
+        compare(it.cluster.record.as_ref(), &known, &all)
+    } else {
+        Comparison::Conflict(restores)
+    };
+    Ok(match (comparison, it.report.data.filter(|_| it.cluster.is_forced)) {
         (Comparison::Wait(_) | Comparison::Conflict(_), Some(Data::Log { end, .. })) => {
             Comparison::Complete(me.clone(), end)
         }
@@ -103,17 +109,23 @@ pub(super) fn compare_reports(it: &mut Instance) -> Result<Comparison> {
     })
 }
 
+/// Returns the nodes whose data an operator has prepared for a restore.
+fn restoring_nodes(it: &Instance) -> Nodes {
+    let all = it.cluster.reports.iter().chain([(&it.settings.node, &it.report)]);
+    all.filter(|(_, report)| report.is_restore).map(|(node, _)| node.clone()).collect()
+}
+
 /// Says why no instance is promoted, and what forcing would lose. Only the instance with the longest log does so.
 pub(super) fn describe_obstacle(
     it: &Instance,
     comparison: &Comparison,
     state: Option<&State>,
-) -> Option<(String, String)> {
+) -> Option<(Error, String)> {
     let (me, end) = (&it.settings.node, end_of(&it.report));
     let is_better = |(node, other): (_, &Report)| {
         if other.data.is_some() { (end_of(other), me) > (end, node) } else { end.is_none() }
     };
-    if it.report.data.is_none() || it.cluster.reports.iter().any(is_better) {
+    if it.report.data.is_none() || !restoring_nodes(it).is_empty() || it.cluster.reports.iter().any(is_better) {
         return None;
     }
     let cause = match comparison {
@@ -148,7 +160,7 @@ pub(super) fn describe_obstacle(
         (_, Some(end)) => format!("all writes after {end}{commit}"),
         (_, None) => "everything, and creates an empty database".to_owned(),
     };
-    Some((format!("is not promoted: {cause}"), loss))
+    Some((Error::NotPromoted(cause), loss))
 }
 
 /// Returns the record for a promotion at this position, with a timeline that no other node may have used.
@@ -165,34 +177,33 @@ fn new_record(it: &Instance, system: u64, reached: Position) -> Record {
 }
 
 fn promote(it: &mut Instance, record: Record, standby: &Standby) -> Result<Primary> {
-    let settings = &it.settings;
     let followers = it.cluster.reports.iter().filter(|(_, other)| end_of(other).is_some());
     let followers = Some(Nodes::from_iter(followers.map(|it| it.0.clone()))).filter(|it| !it.is_empty());
-    let configured = followers.unwrap_or_else(|| [settings.node.clone()].into());
-    server::log(settings, &format!("promoting after {}", record.reached));
-    server::configure(settings, None, &configured)?;
-    directory::skip_timelines(settings, record.reached.timeline + 1..record.timeline)?;
+    let configured = followers.unwrap_or_else(|| [it.settings.node.clone()].into());
+    server::log(&it.settings, &format!("promoting after {}", record.reached));
+    let mut slots = standby.state.as_ref().map(|state| state.slots.clone()).unwrap_or_default();
+    // The standby's own slots keep WAL that the archive may need, until that is marked.
+    slots.retain(|_, slot| slot.is_logical);
+    primary::configure(it, &configured, &Nodes::new(), &mut slots)?;
+    directory::skip_timelines(&it.settings, record.reached.timeline + 1..record.timeline)?;
     let start = it.sessions.promote()?;
     // Only a new role or password needs this, and the standbys report if they cannot log in.
     if let Err(why) = it.sessions.create_role() {
-        server::log(settings, &format!("cannot update the role {}: {why}", query::ROLE));
+        server::log(&it.settings, &format!("cannot update the role {}: {why}", query::ROLE));
     }
     if !standby.raised.is_empty() {
         restart_primary(it)?;
     }
-    Ok(Primary::new(it, Synchronous::new(Record { timeline: start.timeline, ..record }, configured), start.lsn))
+    // pgBackRest refuses a backup until the control file has the new timeline. The server would take minutes.
+    let settings = it.settings.clone();
+    std::thread::spawn(move || query::request_checkpoint(&settings, None));
+    Ok(Primary::new(it, Synchronous::new(Record { timeline: start.timeline, ..record }, configured), start))
 }
 
 /// Restarts the new primary with the limits of its configuration. Only a primary can lower them.
 fn restart_primary(it: &mut Instance) -> Result {
     processes::shut_down(&it.settings, it.settings.timeout)?;
-    let server = server::start(&it.settings, &[], it.waker())?;
-    while server::socket_directory(&it.settings).is_none() {
-        if server.is_finished() {
-            return Err(server.join().unwrap_or_default());
-        }
-        std::thread::sleep(Duration::from_millis(10));
-    }
+    server::start_and_wait(&it.settings, it.waker())?;
     it.on_started();
     Ok(())
 }

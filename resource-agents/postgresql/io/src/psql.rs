@@ -1,7 +1,8 @@
 //! Session of `psql`. A new process for each query would double the time of a switchover.
 
-use super::Result;
+use super::error::cannot;
 use super::settings::{Settings, first_error};
+use super::{Error, Result};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
@@ -29,7 +30,7 @@ impl Psql {
             command.stdin(OwnedFd::from(other.try_clone()?)).stdout(OwnedFd::from(other)).stderr(Stdio::piped());
             Ok(Psql { child: command.spawn()?, stream: BufReader::new(own) })
         });
-        started.map_err(|error| format!("cannot run psql: {error}"))
+        started.map_err(cannot("run", "psql".as_ref()))
     }
 
     /// Runs statements that end with semicolons, and returns their rows. An error ends the session.
@@ -38,7 +39,7 @@ impl Psql {
             let mut text = String::new();
             let _ = self.child.kill();
             let _ = self.child.stderr.take().map(|mut pipe| pipe.read_to_string(&mut text));
-            first_error(&text)
+            Error::Program(first_error(&text))
         })
     }
 

@@ -1,11 +1,10 @@
 //! SQL of the agent.
 
-use super::access::PROTECTION;
 use super::peers::Endpoint;
 use super::psql::Psql;
 use super::settings::Settings;
-use super::{Result, server};
-use postgresql::{History, Lsn, Position};
+use super::{Error, Result, access, server};
+use postgresql::{ArchiverState, History, LocalSlots, Lsn, Position, PrimaryLog};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::time::Duration;
@@ -20,9 +19,10 @@ const TIMEOUT: Option<Duration> = Some(Duration::from_secs(5));
 pub(super) fn connection_string(settings: &Settings, Endpoint { host, port }: &Endpoint, application: &str) -> String {
     format!(
         "host='{}' port={port} user={ROLE} passfile='{}' dbname=postgres application_name='{application}' connect_timeout=2 \
-         keepalives_idle=2 keepalives_interval=1 keepalives_count=3 {PROTECTION} {}",
+         keepalives_idle=2 keepalives_interval=1 keepalives_count=3 {} {}",
         host.replace(['\'', '\\', '\n'], ""),
         settings.password_file.display(),
+        access::protection(settings),
         settings.authentication
     )
 }
@@ -33,13 +33,12 @@ pub(super) fn tool_connection(settings: &Settings, endpoint: &Endpoint) -> Strin
 }
 
 fn local_connection(settings: &Settings) -> Result<String> {
-    let directory = server::socket_directory(settings).ok_or("the server accepts no connections yet")?;
+    let directory = server::socket_directory(settings).ok_or(Error::NotReady)?;
     Ok(format!("host='{directory}' port={} dbname=postgres application_name='agent of paceline'", settings.port))
 }
 
 fn parse<T: DeserializeOwned>(line: Option<&String>) -> Result<T> {
-    serde_json::from_str(line.map_or("", String::as_str))
-        .map_err(|error| format!("unexpected reply of the server: {error}"))
+    serde_json::from_str(line.map_or("", String::as_str)).map_err(|error| Error::Reply(error.to_string()))
 }
 
 /// Returns `true` if the server replies at all, even by refusing a client.
@@ -71,6 +70,11 @@ pub(super) struct State {
     pub(super) is_paused: bool,
     /// Time of the last replayed commit.
     pub(super) last_commit: Option<String>,
+    pub(super) slots: LocalSlots,
+    /// State of the archiver, if this is a primary that archives its WAL.
+    pub(super) archiver: Option<ArchiverState>,
+    /// Size of a WAL segment, in bytes.
+    pub(super) segment_size: u64,
     /// End of the flushed WAL of a primary, or the replayed WAL of a standby. It is read after all other fields.
     #[serde(skip)]
     pub(super) lsn: Lsn,
@@ -116,6 +120,11 @@ impl Sessions {
         self.open[1] = None;
     }
 
+    /// Returns the only value that a script prints.
+    pub(super) fn read_json<T: DeserializeOwned>(&mut self, script: &str) -> Result<T> {
+        parse(self.run(script)?.first())
+    }
+
     pub(super) fn read_state(&mut self) -> Result<State> {
         let rows = self.run(include_str!("state.sql"))?;
         Ok(State { lsn: parse(rows.get(1))?, ..parse(rows.first())? })
@@ -128,12 +137,15 @@ impl Sessions {
 
     /// Promotes the server, which first replays all its WAL. Returns the start of the new timeline.
     pub(super) fn promote(&mut self) -> Result<Position> {
+        // A promotion waits for this process, which may wait for the lost primary.
+        let _ =
+            self.run("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'slotsync worker';");
         // With its own wait, it would check only ten times per second.
         self.settings.run_on(&self.settings.data, "pg_ctl", &["promote", "--no-wait"])?;
         let script = "DO 'BEGIN WHILE pg_is_in_recovery() LOOP PERFORM pg_sleep(0.002); END LOOP; END';";
         // The server may accept no connections yet, or cancel the query for its replay.
         while self.run_in(false, script, None).is_err() {
-            server::postmaster(&self.settings).ok_or("the server has ended during its promotion")?;
+            server::postmaster(&self.settings).ok_or(Error::Ended)?;
             std::thread::sleep(Duration::from_millis(50));
         }
         let timeline = self.read_end()?.1.timeline;
@@ -160,35 +172,27 @@ fn parse_identity(row: &str) -> Result<(u64, Position)> {
             Position { timeline: fields.next()?.parse().ok()?, lsn: Lsn::parse(fields.next()?)? },
         ))
     };
-    read().ok_or_else(|| format!("unexpected reply of the server: {row}"))
+    read().ok_or_else(|| Error::Reply(row.to_owned()))
 }
 
-/// Log of a running primary.
-pub(super) struct PrimaryLog {
-    pub(super) system: u64,
-    pub(super) timeline: u32,
-    pub(super) history: History,
-    /// Offset from which it has all segments.
-    pub(super) oldest: Lsn,
-}
-
-/// Reads the log of the primary, over both kinds of connections that a standby needs.
-pub(super) fn read_primary_log(settings: &Settings, endpoint: &Endpoint) -> Result<PrimaryLog> {
-    let connection = tool_connection(settings, endpoint);
-    let (system, end) = parse_identity(
-        &Psql::start(settings, &format!("{connection} replication=true"))?.run(IDENTIFY, TIMEOUT)?.concat(),
-    )?;
+/// Reads the system identifier and the log of a server, if it is a primary. Connections for the replication are still
+/// free when clients use all others.
+pub(super) fn read_primary_log(settings: &Settings, endpoint: &Endpoint) -> Result<Option<(u64, PrimaryLog)>> {
+    let run = |kind, script: &str| {
+        Psql::start(settings, &format!("{} replication={kind}", tool_connection(settings, endpoint)))?
+            .run(script, TIMEOUT)
+    };
+    // Each kind has its own rules in `pg_hba.conf`, and a standby needs both.
+    let (system, end) = parse_identity(&run("true", IDENTIFY)?.concat())?;
     let script = format!(
-        "SELECT json_build_array(pg_is_in_recovery(), encode(pg_read_binary_file('pg_wal/{:08X}.history'), 'escape'),
+        "SELECT json_build_array(pg_is_in_recovery(), encode(pg_read_binary_file('pg_wal/{}'), 'escape'),
              pg_size_bytes(current_setting('wal_segment_size')), array_agg(name))
          FROM pg_ls_dir('pg_wal', true, false) name WHERE length(name) = 24;",
-        end.timeline
+        History::file_name(end.timeline)
     );
-    let (is_standby, file, size, names): (bool, String, u64, Vec<String>) =
-        parse(Psql::start(settings, &connection)?.run(&script, TIMEOUT)?.first())?;
-    let history = Some(History::parse(&file, end)).filter(|_| !is_standby).ok_or("it is no primary")?;
-    let oldest = history.oldest_in(&names.iter().filter_map(|name| Position::of_segment(name, size)).collect(), size);
-    Ok(PrimaryLog { system, timeline: end.timeline, history, oldest })
+    let (is_standby, file, size, names): (bool, String, u64, _) = parse(run("database", &script)?.first())?;
+    let history = History::parse(&file, end);
+    Ok((!is_standby).then(|| (system, PrimaryLog { oldest: history.oldest_in(&names, size), history })))
 }
 
 /// Makes this or an `other` instance write a checkpoint, and waits for its end.

@@ -1,11 +1,10 @@
 //! Child of the supervisor that keeps the rights of the daemon. It runs only the [`Call`]s, for its own instance, and
 //! ends with the supervisor. Its input is a socket for these calls. Its output has a byte for each cluster event.
 
-use super::peers::{self, Peers, Report};
+use super::peers::{self, OfPrimary, Peers, Report};
 use super::requests::{own_command, read_line, write_line};
 use super::settings::Settings;
-use super::{RELAY, Result};
-use api::replication::Lags;
+use super::{Error, RELAY, Result};
 use postgresql::Record;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -19,7 +18,8 @@ use std::process::Stdio;
 #[derive(Serialize, Deserialize)]
 pub(super) enum Call {
     Read,
-    Publish(Report, Option<u32>, Option<Lags>),
+    Publish(Report, Option<u32>),
+    Share(OfPrimary),
     EndForce,
     Store(Record),
     IsManaged,
@@ -44,23 +44,29 @@ impl Relay {
     }
 
     pub(super) fn call<T: DeserializeOwned>(&self, call: &Call) -> Result<T> {
-        write_line(&self.0, call).and_then(|()| read_line(&self.0, None)).map_err(|error| error.to_string())?
+        let reply = write_line(&self.0, call).and_then(|()| read_line::<std::result::Result<T, String>>(&self.0, None));
+        reply.map_err(Error::of_cluster)?.map_err(Error::Cluster)
     }
+}
+
+fn encode(result: Result<impl Serialize>) -> serde_json::Value {
+    json!(result.map_err(|why| why.to_string()))
 }
 
 /// Replies to calls until the supervisor ends.
 pub(super) fn run(settings: &Settings) -> Result {
-    let stream = UnixStream::from(io::stdin().as_fd().try_clone_to_owned().map_err(|error| error.to_string())?);
+    let stream = UnixStream::from(io::stdin().as_fd().try_clone_to_owned().map_err(Error::of_cluster)?);
     let mut peers = Peers::new(settings);
     std::thread::spawn(|| peers::follow_events(|| drop(io::stdout().write_all(b"\n"))));
     while let Ok(call) = read_line(&stream, None) {
         let reply = match call {
-            Call::Read => json!(peers.read()),
-            Call::Publish(report, score, lags) => json!(peers.publish(&report, score, lags.as_ref())),
-            Call::EndForce => json!(peers.set(api::replication::FORCE_PROMOTION, None)),
-            Call::Store(record) => json!(peers.store(&record)),
-            Call::IsManaged => json!(peers.is_managed()),
-            Call::PossibleNodes => json!(peers.possible_nodes()),
+            Call::Read => encode(peers.read()),
+            Call::Publish(report, score) => encode(peers.publish(report, score)),
+            Call::Share(state) => encode(peers.share(&state)),
+            Call::EndForce => encode(peers.set(api::replication::FORCE_PROMOTION, None)),
+            Call::Store(record) => encode(peers.store(&record)),
+            Call::IsManaged => encode(peers.is_managed()),
+            Call::PossibleNodes => encode(peers.possible_nodes()),
         };
         let _ = write_line(&stream, &reply);
     }

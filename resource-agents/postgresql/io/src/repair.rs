@@ -1,12 +1,13 @@
 //! Long work on a data directory. A power failure at any point leaves a state from which the next start continues.
 
 use super::access::LAST_RULE;
-use super::directory::{self, REWINDING, names_in, replace_file, sync};
+use super::directory::{self, REWINDING, delete, names_in, replace_file, sync};
+use super::error::cannot;
 use super::peers::Endpoint;
-use super::settings::{Settings, cannot};
-use super::{Result, processes, query, server};
+use super::settings::{Settings, first_error};
+use super::{Error, Result, archive, host_files, processes, query, server};
 use api::replication::ReplicationState;
-use postgresql::{Lsn, Position};
+use postgresql::{History, Lsn, Position};
 use std::fs;
 use std::io::{self, Read};
 use std::os::unix::fs::MetadataExt;
@@ -19,6 +20,13 @@ const MAX_DISCARDED: usize = 3;
 /// Maximum size of the WAL that is kept of one rewind, in bytes.
 const MAX_DISCARDED_SIZE: u64 = 1 << 30;
 
+/// Starts of all messages that `pg_rewind --progress` prints before it changes the directory.
+const BEFORE_CHANGES: [&str; 8] =
+    ["connected to", "servers diverged", "rewinding from", "reading ", "error: ", "detail: ", "hint: ", "warning: "];
+
+/// Timeout of the shutdown of a server.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(600);
+
 /// Work that needs a stopped server.
 #[derive(Clone, Debug)]
 pub(super) enum Repair {
@@ -28,6 +36,10 @@ pub(super) enum Repair {
     Recover,
     /// Only stops the server, which then starts with other settings.
     Restart,
+    /// Replays the archive into a backup, up to the target that an operator has set.
+    Restore,
+    /// Gets the segments of the primary's log between two offsets from the archive.
+    Fetch(History, (Lsn, Lsn)),
     /// Returns to the offset at which the log left that of the primary.
     Rewind(Endpoint, Lsn),
     /// Replaces the data with a copy of the primary. Has the offset at which the logs forked, if they did.
@@ -37,9 +49,10 @@ pub(super) enum Repair {
 impl Repair {
     pub(super) fn state(&self) -> ReplicationState {
         match self {
-            Repair::Create | Repair::Recover | Repair::Restart => ReplicationState::Starting,
+            Repair::Restore => ReplicationState::Restoring,
             Repair::Rewind(..) => ReplicationState::Rewinding,
             Repair::Copy(..) => ReplicationState::Copying,
+            Repair::Create | Repair::Recover | Repair::Restart | Repair::Fetch(..) => ReplicationState::Starting,
         }
     }
 
@@ -49,35 +62,54 @@ impl Repair {
             Repair::Create => "initdb",
             Repair::Restart => "a restart",
             Repair::Recover => "the crash recovery",
+            Repair::Restore => "the restore",
+            Repair::Fetch(..) => "restore_command",
             Repair::Rewind(..) => "pg_rewind",
             Repair::Copy(..) => "pg_basebackup",
         }
     }
 
     pub(super) fn run(&self, settings: &Settings) -> Result {
-        processes::shut_down(settings, Duration::from_secs(600))?;
+        processes::shut_down(settings, SHUTDOWN_TIMEOUT)?;
         match self {
             Repair::Create => replace_data(settings, |new| create(settings, new)),
             Repair::Restart => Ok(()),
             Repair::Recover => server::recover(settings),
+            Repair::Restore => restore(settings),
+            Repair::Fetch(history, range) => archive::fetch(settings, history, *range),
             Repair::Rewind(primary, fork) => rewind(settings, primary, *fork),
-            Repair::Copy(primary, fork) => replace_data(settings, |new| {
-                let source = query::tool_connection(settings, primary);
-                let options = ["--checkpoint=fast", "--no-manifest", "--no-password", "--dbname", &source];
-                let with_remedy =
-                    |why: String| why.replace("is not empty", "is not empty; move the files of this tablespace away");
-                settings.run_on(new, "pg_basebackup", &options).map_err(with_remedy)?;
-                fork.map_or(Ok(()), |fork| keep_discarded(settings, fork))
-            }),
+            Repair::Copy(primary, fork) => {
+                replace_data(settings, |new| copy(settings, new, primary, *fork))?;
+                host_files::restore(settings)
+            }
         }
     }
+}
+
+fn copy(settings: &Settings, new: &Path, primary: &Endpoint, fork: Option<Lsn>) -> Result {
+    let source = query::tool_connection(settings, primary);
+    let options =
+        ["--checkpoint=fast", "--no-manifest", "--no-password", "--label", archive::COPY_LABEL, "--dbname", &source];
+    let with_remedy = |why: Error| {
+        Error::Program(why.to_string().replace("is not empty", "is not empty; move the files of this tablespace away"))
+    };
+    settings.run_on(new, "pg_basebackup", &options).map_err(with_remedy)?;
+    host_files::save(settings)?;
+    fork.map_or(Ok(()), |fork| keep_discarded(settings, fork))
+}
+
+/// Runs the server without clients until it has begun a new timeline.
+fn restore(settings: &Settings) -> Result {
+    [settings.work.join(REWINDING), settings.data.join(server::STANDBY_SIGNAL)].iter().try_for_each(|it| delete(it))?;
+    server::start_and_wait(settings, || ())?;
+    processes::shut_down(settings, SHUTDOWN_TIMEOUT)
 }
 
 fn create(settings: &Settings, new: &Path) -> Result {
     settings.run_on(new, "initdb", &["--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"])?;
     let path = new.join("pg_hba.conf");
     let rules = directory::read(&path).map_err(cannot("read", &path))?;
-    replace_file(&path, &format!("{rules}{LAST_RULE}\nhost all all samenet scram-sha-256\n"))?;
+    replace_file(&path, &format!("{LAST_RULE}\n{rules}host all all samenet scram-sha-256\n"))?;
     sync(&path)
 }
 
@@ -85,15 +117,30 @@ fn rewind(settings: &Settings, primary: &Endpoint, fork: Lsn) -> Result {
     // Before its first checkpoint, pg_rewind 15 takes the primary to be on the old timeline.
     query::request_checkpoint(settings, Some(primary))?;
     keep_discarded(settings, fork)?;
+    host_files::save(settings)?;
     let mark = settings.work.join(REWINDING);
     replace_file(&mark, "").and_then(|_| sync(&mark))?;
     if !directory::read_control(settings)?.is_clean {
         server::recover(settings)?;
     }
-    let source = query::tool_connection(settings, primary);
-    settings.run_on(&settings.data, "pg_rewind", &["--no-ensure-shutdown", "--source-server", &source])?;
-    directory::prepare_standby(settings)?;
-    delete(&mark)
+    host_files::delete_links(settings)?;
+    let mut command = settings.command("pg_rewind");
+    command.args(["--progress", "--no-ensure-shutdown", "--source-server", &query::tool_connection(settings, primary)]);
+    let ended = command.arg("-D").arg(&settings.data).output().map_err(cannot("run", "pg_rewind".as_ref()))?;
+    let text = String::from_utf8_lossy(&ended.stderr);
+    // A signal has no exit code.
+    if ended.status.success() || ended.status.code().is_some() && has_changed_nothing(&text) {
+        host_files::restore(settings)?;
+        directory::prepare_standby(settings)?;
+        delete(&mark)?;
+    }
+    ended.status.success().then_some(()).ok_or_else(|| Error::Program(first_error(&text)))
+}
+
+/// Returns `true` if the output of a failed rewind shows that it has only read.
+fn has_changed_nothing(output: &str) -> bool {
+    let mut messages = output.lines().filter_map(|line| line.strip_prefix("pg_rewind: "));
+    !output.contains("copied") && messages.all(|it| BEFORE_CHANGES.iter().any(|start| it.starts_with(start)))
 }
 
 /// Copies the segments from the fork on, and deletes the oldest such copies.
@@ -111,8 +158,7 @@ fn keep_discarded(settings: &Settings, fork: Lsn) -> Result {
         .try_for_each(|it| delete(&it))?;
     let (size, names) = (control.segment_size, names_in(&wal));
     let segments = names.iter().filter_map(|name| Some((name, Position::of_segment(name, size)?)));
-    let history =
-        postgresql::History::parse(&directory::history_file(settings, control.applied.timeline), control.applied);
+    let history = History::parse(&directory::history_file(settings, control.applied.timeline), control.applied);
     // Later segments are only reserved space. A standby that has crashed does not know its end.
     let is_written = |start: Position| start.lsn <= control.applied.lsn || !control.is_clean;
     let discarded = segments
@@ -153,9 +199,13 @@ fn replace_data(settings: &Settings, fill: impl FnOnce(&Path) -> Result) -> Resu
     sync(data).and_then(|()| delete(&old))
 }
 
-/// Deletes a file or directory of the agent, if it exists.
-fn delete(path: &Path) -> Result {
-    let Ok(kind) = path.symlink_metadata() else { return Ok(()) };
-    if kind.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }.map_err(cannot("delete", path))?;
-    sync(&path.with_file_name(""))
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_a_rewind_that_has_not_begun_to_copy_has_changed_nothing() {
+        let start = "pg_rewind: connected to server\npg_rewind: reading source file list\n";
+        let error = "pg_rewind: error: server closed the connection unexpectedly\n\tThis probably means";
+        assert!(super::has_changed_nothing(&format!("{start}{error}")));
+        assert!(!super::has_changed_nothing(&format!("{start}pg_rewind: need to copy 52 MB\n{error}")));
+    }
 }

@@ -1,7 +1,8 @@
 //! Requests of the agent's actions to the supervisor, over a socket next to that of the daemon.
 
-use super::settings::{Settings, cannot};
-use super::{AGENT, Result, SUPERVISE};
+use super::error::cannot;
+use super::settings::{Reloadable, Settings};
+use super::{AGENT, Error, Result, SUPERVISE};
 use nix::sys::socket::{getsockopt, sockopt};
 use nix::unistd::Pid;
 use resource_agents::Outcome;
@@ -16,10 +17,11 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 /// Action for the supervisor. Durations are the timeouts of a clean shutdown.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Request {
     Start,
     Monitor,
+    Reload(Reloadable),
     Promote,
     Demote(Duration),
     Stop(Duration),
@@ -43,7 +45,7 @@ impl Caller {
     }
 
     pub(super) fn finish(self, result: Result) {
-        self.reply(&result.map_or_else(|why| (Outcome::Error, Some(why)), |()| (Outcome::Ok, None)));
+        self.reply(&result.map_or_else(|why| (Outcome::Error, Some(why.to_string())), |()| (Outcome::Ok, None)));
     }
 }
 
@@ -65,10 +67,9 @@ pub(super) fn own_command(action: &str) -> io::Result<Command> {
 
 /// Sends a request, and waits for the reply.
 pub(super) fn send(settings: &Settings, request: Request, timeout: Duration) -> Result<Reply> {
-    let stream = UnixStream::connect(&settings.socket)
-        .map_err(|_| "the server was started outside of the cluster, or its supervisor was killed")?;
+    let stream = UnixStream::connect(&settings.socket).map_err(|_| Error::NoSupervisor)?;
     let reply = write_line(&stream, &request).and_then(|()| read_line(&stream, Some(timeout)));
-    reply.map_err(|_| "the supervisor of the server does not reply".to_owned())
+    reply.map_err(|_| Error::SilentSupervisor)
 }
 
 /// Returns the ID of the supervisor and of its process group, if it runs.
@@ -84,10 +85,10 @@ pub(super) fn spawn_supervisor(settings: &Settings) -> Result {
     }
     let child = own_command(SUPERVISE)
         .and_then(|mut it| it.process_group(0).stdout(Stdio::null()).stderr(Stdio::piped()).spawn());
-    let child = child.map_err(|error| format!("cannot start the supervisor: {error}"))?;
+    let child = child.map_err(cannot("start", SUPERVISE.as_ref()))?;
     let mut error = String::new();
     let _ = child.stderr.map(|mut pipe| pipe.read_to_string(&mut error));
-    if error.is_empty() { Ok(()) } else { Err(error.trim_start_matches("ocf-exit-reason:").to_owned()) }
+    if error.is_empty() { Ok(()) } else { Err(Error::of_cluster(error.trim_start_matches("ocf-exit-reason:"))) }
 }
 
 /// Opens the socket of the supervisor, which the owner cannot reach.

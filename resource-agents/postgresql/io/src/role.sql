@@ -10,6 +10,7 @@ BEGIN;
 SELECT 'CREATE ROLE paceline' WHERE to_regrole('paceline') IS NULL \gexec
 ALTER ROLE paceline LOGIN REPLICATION PASSWORD :password;
 GRANT pg_checkpoint TO paceline;
+SELECT 'GRANT pg_use_reserved_connections TO paceline' WHERE to_regrole('pg_use_reserved_connections') IS NOT NULL \gexec
 GRANT CONNECT ON DATABASE postgres TO paceline;
 GRANT EXECUTE ON FUNCTION
     pg_ls_dir(text, boolean, boolean),

@@ -1,8 +1,9 @@
 //! Start of the server, and the settings that the agent passes to it.
 
+use super::error::cannot;
 use super::peers::Endpoint;
-use super::settings::{Settings, cannot, error_in, output};
-use super::{Result, access, directory, processes, query};
+use super::settings::{Settings, error_in, output};
+use super::{Error, Result, access, directory, processes, query};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use postgresql::Nodes;
@@ -10,12 +11,16 @@ use std::fs;
 use std::io::{BufRead, BufReader, Read};
 use std::os::unix::net::UnixDatagram;
 use std::os::unix::process::CommandExt;
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
 /// File in the data directory with which the server starts as a standby.
 pub(super) const STANDBY_SIGNAL: &str = "standby.signal";
+
+/// File in the data directory with which the server restores a backup.
+pub(super) const RECOVERY_SIGNAL: &str = "recovery.signal";
 
 /// File in the data directory that describes the running server.
 const PID_FILE: &str = "postmaster.pid";
@@ -27,6 +32,12 @@ wal_sender_timeout = 5s
 wal_receiver_timeout = 5s
 wal_receiver_status_interval = 1s
 wal_retrieve_retry_interval = 1s";
+
+/// Further default from PostgreSQL 16 on. A rewind needs a connection, also while clients use all others.
+const RESERVED_CONNECTIONS: &str = "reserved_connections = 2\n";
+
+/// Further default of a standby. On a primary, it would end the slot of a consumer that is only slow.
+const SLOT_LIMIT: &str = "max_slot_wal_keep_size = 4GB\n";
 
 /// Maximum length of a message in the log, in bytes.
 const MAX_LINE: u64 = 8192;
@@ -50,16 +61,44 @@ pub(super) fn upstream_setting(settings: &Settings, upstream: Option<&Endpoint>)
     upstream.map(|it| query::connection_string(settings, it, settings.node.as_str())).unwrap_or_default()
 }
 
-/// Writes the main configuration file, which includes that of the operator. A server that starts can miss the
+/// Returns a line of `postgresql.conf`.
+pub(super) fn format_setting(name: &str, value: &str) -> String {
+    format!("{name} = '{}'\n", value.replace('\\', "\\\\").replace('\'', "''").replace('\n', "\\n"))
+}
+
+/// Settings of the replication.
+pub(super) enum Replicating<'a> {
+    /// Instance from which a standby gets its WAL, and whether it has a slot there.
+    From(Option<&'a Endpoint>, bool),
+    /// Standbys of which one confirms each write, and the slots that logical consumers do not overtake.
+    To(&'a Nodes, &'a [String]),
+}
+
+/// Writes the main configuration file, which includes a file of the operator. A server that starts can miss the
 /// change, so callers compare its settings later.
-pub(super) fn configure(settings: &Settings, upstream: Option<&Endpoint>, standbys: &Nodes) -> Result {
-    let text = format!(
-        "# Written by paceline. Change the included file instead.\n{DEFAULTS}\ninclude '{}/postgresql.conf'\n\
-         primary_conninfo = '{}'\nprimary_slot_name = ''\nsynchronous_standby_names = '{}'\n",
-        settings.config.display(),
-        upstream_setting(settings, upstream).replace('\'', "''"),
-        standby_names(standbys)
+pub(super) fn configure(settings: &Settings, included: &Path, role: &Replicating<'_>) -> Result {
+    let (upstream, uses_slot, standbys, slots, limit) = match *role {
+        // No standby has this name, so nothing is acknowledged after a promotion by hand.
+        Replicating::From(upstream, uses_slot) => {
+            (upstream, uses_slot, &[settings.node.clone()].into(), &[][..], SLOT_LIMIT)
+        }
+        Replicating::To(standbys, slots) => (None, false, standbys, slots, ""),
+    };
+    let reserved = if settings.version() >= Some(16) { RESERVED_CONNECTIONS } else { "" };
+    let mut text = format!(
+        "# Written by paceline. Change the cluster file or the included file instead.\n{DEFAULTS}\n{reserved}{limit}\
+         include '{}'\n{}",
+        included.display(),
+        settings.cluster_settings()
     );
+    text += &format_setting("primary_conninfo", &upstream_setting(settings, upstream));
+    text += &format_setting("synchronous_standby_names", &standby_names(standbys));
+    text += &format_setting(
+        "primary_slot_name",
+        &if uses_slot { postgresql::slot_of(&settings.node) } else { String::new() },
+    );
+    text.extend(uses_slot.then_some("sync_replication_slots = on\nhot_standby_feedback = on\n"));
+    text.extend(slots.first().map(|_| format_setting("synchronized_standby_slots", &slots.join(","))));
     if directory::replace_file(&settings.work.join("postgresql.conf"), &text)? {
         reload(settings);
     }
@@ -71,26 +110,38 @@ pub(super) fn reload(settings: &Settings) {
     let _ = postmaster(settings).map(|pid| kill(pid, Signal::SIGHUP));
 }
 
-/// Returns the command `postgres` for this instance, after the options that must come `first`.
-pub(super) fn command(settings: &Settings, first: &[&str]) -> Command {
+/// Returns the command `postgres` with the `postgresql.conf` in a directory, after the options that must come `first`.
+pub(super) fn plain_command(settings: &Settings, first: &[&str], directory: &Path) -> Command {
+    let mut command = settings.command("postgres");
+    command.current_dir(&settings.data).args(first).arg("-D").arg(&settings.config).args([
+        format!("--config-file={}/postgresql.conf", directory.display()),
+        format!("--data-directory={}", settings.data.display()),
+        format!("--port={}", settings.port),
+    ]);
+    command
+}
+
+/// Returns the value of a setting in the configuration files.
+pub(super) fn show(settings: &Settings, name: &str) -> Result<String> {
+    output(&mut plain_command(settings, &["-C", name], &settings.work)).map(|it| it.trim().to_owned())
+}
+
+/// Returns the command that runs the server, after the options that must come `first`.
+fn command(settings: &Settings, first: &[&str]) -> Command {
     // After a reboot, another process can have the ID in this file.
     if processes::find(settings).is_empty() {
         let _ = fs::remove_file(settings.data.join(PID_FILE));
     }
-    let mut command = settings.command("postgres");
-    command.current_dir(&settings.data).args(first).arg("-D").arg(&settings.config).args([
-        format!("--config-file={}/postgresql.conf", settings.work.display()),
-        format!("--data-directory={}", settings.data.display()),
-        format!("--port={}", settings.port),
-    ]);
-    command.args([
-        "--hot-standby=on",
-        "--wal-log-hints=on",
-        "--recovery-target-timeline=latest",
-        "--recovery-min-apply-delay=0",
-    ]);
-    // A standby would follow the timeline that a test of a backup has left in the archive.
-    command.arg("--restore-command=");
+    let mut command = plain_command(settings, first, &settings.work);
+    command.args(["--wal-log-hints=on", "--recovery-min-apply-delay=0"]);
+    if settings.data.join(RECOVERY_SIGNAL).exists() {
+        command.args(["--hot-standby=off", "--listen-addresses=", "--recovery-target-action=promote"]);
+        return command;
+    }
+    // A standby would follow the timeline that a test of a backup has left in the archive, and stop at the target of the
+    // last restore.
+    command.args(["--hot-standby=on", "--restore-command=", "--recovery-target-timeline=latest"]);
+    command.args(["", "-lsn", "-name", "-time", "-xid"].map(|it| format!("--recovery-target{it}=")));
     command
 }
 
@@ -124,6 +175,18 @@ pub(super) fn start(
         on_exit();
         reader.join().ok().flatten().unwrap_or(status)
     }))
+}
+
+/// Starts the server, and waits until it is a primary or a standby that accepts connections.
+pub(super) fn start_and_wait(settings: &Settings, on_exit: impl FnOnce() + Send + 'static) -> Result {
+    let server = start(settings, &[], on_exit)?;
+    while postmaster(settings).and(socket_directory(settings)).is_none() {
+        if server.is_finished() {
+            return Err(Error::NoStart(server.join().unwrap_or_default()));
+        }
+        thread::sleep(Duration::from_millis(10));
+    }
+    Ok(())
 }
 
 /// Completes the crash recovery without clients. This appends to the log, so it is only for the former primary of the

@@ -1,16 +1,19 @@
 //! Steps of an instance that is no primary: it follows one, repairs its data, or compares it with that of the others.
 
 use super::directory::{self, Content};
-use super::offer::Offer;
+use super::files::list_names;
 use super::peers::{Endpoint, Report};
 use super::promotion::{compare_reports, describe_obstacle};
 use super::query::{self, State};
 use super::relay::Call;
 use super::repair::Repair;
+use super::server::Replicating;
 use super::supervisor::{GRACE, Instance};
-use super::{Result, access, limits, server, wal};
-use api::replication::ReplicationState;
-use postgresql::{Comparison, Data, History, Lsn, Position};
+use super::{Error, Result, access, archive, limits, server, wal};
+use api::replication::{DatabaseRisk, ReplicationState};
+use postgresql::{
+    Candidate, Comparison, Data, History, Lsn, Offer, Position, PrimaryLog, Remedy, STUCK_TIMEOUT, Slot, StuckStandby,
+};
 use std::sync::{Arc, OnceLock};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
@@ -21,11 +24,8 @@ const CONNECT_TIME: Duration = Duration::from_millis(500);
 /// Time without a primary after which the operator learns how to force a promotion. Normal ones take seconds.
 const FORCE_DELAY: Duration = Duration::from_secs(30);
 
-/// Reason why an instance does not start unless its promotion is forced.
-const OTHER_DATABASE: &str = "it has another database than the last primary";
-
-/// Time after which a standby is copied again if it gets no WAL, although the primary accepts its connections.
-const STUCK_TIMEOUT: Duration = Duration::from_secs(60);
+/// Time after which a failover slot without a copy is a risk. PostgreSQL tries to copy it at least every 30 seconds.
+const COPY_TIMEOUT: Duration = Duration::from_secs(75);
 
 /// Maximum pause after a failed start or repair.
 const MAX_PAUSE: Duration = Duration::from_secs(60);
@@ -44,17 +44,26 @@ pub(super) struct Standby {
     started: Instant,
     /// Instance from which the server gets its WAL.
     upstream: Option<Endpoint>,
+    /// `true` if the server streams through a slot there.
+    uses_slot: bool,
+    /// `true` once another instance has run as the primary.
+    has_seen_primary: bool,
     /// Upstream and timeline of the running primary at the last step, and the time since which the server can use them.
     following: ((Option<Endpoint>, Option<u32>), Instant),
     /// Error of the last start or repair, its time, and the pause after it.
-    setback: Option<(String, Instant, Duration)>,
+    setback: Option<(Error, Instant, Duration)>,
     /// Last time at which the instance replicated.
     replicated: Instant,
     /// Data that a forced promotion would lose, as the present step has found it.
     forcing_loses: Option<String>,
     /// Position at which the server has waited for a primary that it can reach, and since when.
     stuck: Option<(Position, Instant)>,
-    offer: Offer,
+    /// Offset from which the instance has last fetched segments from the archive.
+    fetched: Option<Lsn>,
+    /// Last time at which no copy of a failover slot was due.
+    slots_copied: Instant,
+    /// Promotion score, and the moment from which its times count.
+    offer: (Offer, Instant),
     /// Options with which the server has higher [`limits`] than in its configuration.
     pub(super) raised: Vec<String>,
     /// End of the log when it was last read from the disk.
@@ -70,12 +79,16 @@ impl Standby {
             phase: Phase::Stopped,
             started: now,
             upstream: None,
+            uses_slot: false,
+            has_seen_primary: false,
             following: ((None, None), now),
             setback: None,
             replicated: now,
             forcing_loses: None,
             stuck: None,
-            offer: Offer::default(),
+            fetched: None,
+            slots_copied: now,
+            offer: (Offer::default(), now),
             scanned: None,
             raised: Vec::new(),
             state: None,
@@ -86,10 +99,9 @@ impl Standby {
         matches!(&self.phase, Phase::Repairing(_, result) if result.get().is_some())
     }
 
-    pub(super) fn on_shutdown(&mut self) {
-        if !matches!(self.phase, Phase::Repairing(..)) {
-            *self = Standby::new();
-        }
+    /// Returns the state after a demotion, which does not end a repair.
+    pub(super) fn after_shutdown(self) -> Standby {
+        if matches!(self.phase, Phase::Repairing(..)) { self } else { Standby::new() }
     }
 
     pub(super) fn step(&mut self, it: &mut Instance) {
@@ -99,18 +111,19 @@ impl Standby {
         // A standby that already follows the candidate can confirm its first write.
         let leader = candidates.first().map(|other| &other.endpoint).or(it.cluster.primary().map(|it| it.1)).cloned();
         let has_leader = leader.is_some() && it.report.promotion.is_none();
+        self.has_seen_primary |= it.cluster.primary().is_some();
+        it.report.is_restore &= !self.has_seen_primary;
         let result = self.follow(it, leader.filter(|_| has_leader)).and_then(|()| self.advance(it));
+        self.prepare_takeover(it);
         let is_streaming = self.is_streaming(it);
         let is_starting = matches!(self.phase, Phase::Starting(_)) && self.setback.is_none();
-        let mut problem = result
-            .err()
-            .map(|why| format!("{}: {why}", if is_starting { "is not ready" } else { "does not replicate" }));
+        let start = if is_starting { "is not ready" } else { "does not replicate" };
+        let mut problem = result.as_ref().err().map(|why| format!("{start}: {}", why.describe(&it.settings.name)));
         let mut is_eligible =
             Some(it.cluster.record.as_ref().is_some_and(|record| record.standbys.contains(&it.settings.node)));
         if !has_leader && self.must_report(it) {
-            let is_complete =
-                self.compare(it).map_err(|why| problem = problem.take().filter(|_| !is_starting).or(Some(why)))
-                    == Ok(true);
+            let report = |why: Error| problem = problem.take().filter(|_| !is_starting).or(Some(why.to_string()));
+            let is_complete = self.compare(it).map_err(report) == Ok(true);
             is_eligible = (is_complete || !are_standbys_ready(it)).then_some(is_complete);
         } else if self.state.is_none() {
             is_eligible = None;
@@ -122,8 +135,25 @@ impl Standby {
         if it.failure.is_some() || matches!(self.phase, Phase::Stopped | Phase::Repairing(..)) {
             is_eligible = Some(false);
         }
+        let missing = self
+            .state
+            .as_ref()
+            .map(|own| postgresql::missing_slots(&own.slots, &it.handover.slots))
+            .unwrap_or_default();
+        let uncopied = list_names(missing.iter().filter(|it| *it.1 == Slot::Failover).map(|it| it.0));
         if it.report.promotion.is_none() {
-            it.score = self.offer.update(is_eligible, self.state.as_ref());
+            let state = self.state.as_ref();
+            let candidate = Candidate {
+                is_eligible,
+                replay: state.map(|it| (it.lsn, it.received.map_or(0, |end| end.0.saturating_sub(it.lsn.0)))),
+                lacks_wal: state.is_some_and(|it| it.lacks_wal),
+                lacks_slots: uncopied.is_some(),
+                lacks_space: it.lacks_space,
+            };
+            it.score = self.offer.0.update(self.offer.1.elapsed(), candidate);
+        }
+        if uncopied.is_none() || !is_streaming {
+            self.slots_copied = Instant::now();
         }
         let state = match &self.phase {
             Phase::Repairing(repair, _) => repair.state(),
@@ -134,10 +164,36 @@ impl Standby {
         if is_streaming && problem.is_none() {
             (self.replicated, self.setback, self.stuck) = (Instant::now(), None, None);
         }
-        let other = problem.as_ref().filter(|it| it.contains(OTHER_DATABASE)).map(|_| "that database".to_owned());
         it.set_state(state, problem.filter(|_| self.replicated.elapsed() > GRACE));
-        it.report.replication.forcing_loses =
-            self.forcing_loses.take().or(other).filter(|_| self.replicated.elapsed() > FORCE_DELAY);
+        let (loss, delay) = match result {
+            Err(Error::PreparedRestore) => (Some("all writes after the target of the restore".to_owned()), GRACE),
+            Err(Error::OtherDatabase) => (Some("that database".to_owned()), FORCE_DELAY),
+            _ => (self.forcing_loses.take(), FORCE_DELAY),
+        };
+        let replication = &mut it.report.replication;
+        replication.forcing_loses = loss.filter(|_| self.replicated.elapsed() > delay);
+        replication.missing_slots = missing.into_iter().map(|(name, slot)| (name, slot == Slot::Failover)).collect();
+        let overdue = uncopied.filter(|_| self.slots_copied.elapsed() > COPY_TIMEOUT);
+        replication.risks.extend(overdue.map(|names| DatabaseRisk::SlotsNotCopied { names }));
+    }
+
+    /// Follows the slots and the archive of the primary. Without one, the instances pool what they know of the archive.
+    fn prepare_takeover(&self, it: &mut Instance) {
+        let has_primary = it.cluster.primary().is_some();
+        if !it.report.is_restore
+            && let (Some(archive), Some(slots)) = (&it.cluster.of_primary.archive, it.cluster.of_primary.slots.clone())
+        {
+            it.handover.archive = archive.first().copied();
+            let unarchived = it.handover.archive.map(|it| it.next.lsn);
+            let plan = |own: &State| postgresql::plan_standby(&own.slots, &it.handover.slots, &slots, unarchived);
+            if self.state.as_ref().map(plan).is_some_and(|changes| it.change_slots(changes)) {
+                it.handover.slots = slots;
+            }
+        } else if let Some(record) = it.cluster.record.as_ref().filter(|_| !it.report.is_restore) {
+            let known = it.cluster.reports.values().filter_map(|other| other.archive);
+            known.filter(|archive| archive.system == record.system).for_each(|archive| it.handover.merge(archive));
+        }
+        it.report.archive = it.handover.archive.filter(|_| !has_primary);
     }
 
     /// Returns `true` if the server receives the WAL of the primary. Its daemon may restart meanwhile.
@@ -160,28 +216,36 @@ impl Standby {
 
     /// Makes the server follow this instance; without one, the same as before.
     fn follow(&mut self, it: &Instance, upstream: Option<Endpoint>) -> Result {
-        self.upstream = upstream.or(self.upstream.take());
+        if upstream.is_some() {
+            let is_primary = upstream.as_ref() == it.cluster.primary().map(|it| it.1);
+            let slots = it.cluster.of_primary.slots.as_ref().filter(|_| is_primary);
+            let is_unchanged = self.uses_slot && upstream == self.upstream;
+            self.uses_slot =
+                slots.map_or(is_unchanged, |all| all.contains_key(&postgresql::slot_of(&it.settings.node)));
+            self.upstream = upstream;
+        }
         let now = (self.upstream.clone(), it.cluster.primary().map(|(record, _)| record.timeline));
         if now != self.following.0 {
             (self.following, self.setback, self.stuck) = ((now, Instant::now()), None, None);
         }
-        // No standby has this name, so nothing is acknowledged after a promotion by hand.
-        server::configure(&it.settings, self.upstream.as_ref(), &[it.settings.node.clone()].into())
+        it.configure(&Replicating::From(self.upstream.as_ref(), self.uses_slot))
     }
 
     /// Takes the server a step towards replication. The error says why it does not replicate.
     fn advance(&mut self, it: &mut Instance) -> Result {
-        let log = format!("See: paceline logs {}", it.settings.name);
         self.phase = match std::mem::replace(&mut self.phase, Phase::Stopped) {
             Phase::Repairing(repair, result) if result.get().is_some() => {
                 match result.wait() {
                     Ok(()) => server::log(&it.settings, &format!("{} has finished", repair.name())),
-                    Err(why) => self.pause(it, format!("{} failed: {why}", repair.name())),
+                    Err(why) => self.pause(it, Error::FailedRepair(repair.name(), why.clone().into())),
+                }
+                if matches!((repair, result.wait()), (Repair::Restore, Ok(()))) {
+                    it.handover.archive = archive::after_restore(&it.settings);
                 }
                 Phase::Stopped
             }
             Phase::Starting(server) if server.is_finished() => {
-                self.pause(it, format!("the server does not start: {}. {log}", server.join().unwrap_or_default()));
+                self.pause(it, Error::NoStart(server.join().unwrap_or_default()));
                 Phase::Stopped
             }
             Phase::Starting(_)
@@ -211,25 +275,25 @@ impl Standby {
             _ => {}
         }
         match (&self.phase, &self.setback) {
-            (Phase::Repairing(repair, _), None) => Err(format!("{} is running", repair.name())),
-            (Phase::Repairing(repair, _), Some((why, ..))) => Err(format!("{} is running, after {why}", repair.name())),
-            (_, Some((why, ..))) => Err(why.clone()),
-            (Phase::Starting(_), None) => {
-                Err(format!("the server recovers, or waits for the end of a large transaction on the primary. {log}"))
+            (Phase::Repairing(repair, _), None) => Err(Error::Repairing(repair.name())),
+            (Phase::Repairing(repair, _), Some((why, ..))) => {
+                Err(Error::RepairingAgain(repair.name(), why.clone().into()))
             }
+            (_, Some((why, ..))) => Err(why.clone()),
+            (Phase::Starting(_), None) => Err(Error::Recovering),
             _ => Ok(()),
         }
     }
 
-    fn pause(&mut self, it: &Instance, why: String) {
-        server::log(&it.settings, &why);
+    fn pause(&mut self, it: &Instance, why: Error) {
+        server::log(&it.settings, &why.to_string());
         let pause = self.setback.as_ref().map_or(CONNECT_TIME, |(.., last)| MAX_PAUSE.min(*last * 2));
         self.setback = Some((why, Instant::now(), pause));
     }
 
     fn begin(&mut self, it: &mut Instance, repair: Repair) -> Result {
         if it.relay.call(&Call::IsManaged) != Ok(true) {
-            return Err(format!("it needs {}, but is unmanaged", repair.name()));
+            return Err(Error::Unmanaged(repair.name()));
         }
         server::log(&it.settings, &format!("running {}", repair.name()));
         let (settings, wake, result) = (it.settings.clone(), it.waker(), Arc::new(OnceLock::new()));
@@ -243,21 +307,18 @@ impl Standby {
 
     /// Starts the server, or the repair that it needs first.
     fn start(&mut self, it: &mut Instance) -> Result {
-        let content = directory::inspect(&it.settings).map_err(|why| with_remedy(it, &why))?;
+        let content = directory::inspect(&it.settings).map_err(|why| with_remedy(it, why))?;
+        it.report.is_restore |= matches!(content, Content::Backup) && !self.has_seen_primary;
         let repair = match (content, it.cluster.primary()) {
             (Content::Empty | Content::Damaged, Some((_, primary))) => {
                 read_primary(it)?;
                 Some(Repair::Copy(primary.clone(), None))
             }
-            (Content::Other, _) => {
-                return Err(format!(
-                    "{} is neither empty nor a data directory; check `datadir`",
-                    it.settings.data.display()
-                ));
-            }
-            (Content::Damaged, None) => {
-                return Err("pg_rewind was interrupted, and there is no primary to copy".to_owned());
-            }
+            (Content::Other, _) => return Err(Error::NoDataDirectory(it.settings.data.clone())),
+            (Content::Damaged, None) => return Err(Error::InterruptedRewind),
+            (Content::Backup, None) if it.cluster.is_forced => Some(Repair::Restore),
+            (Content::Backup, _) if self.has_seen_primary => return Err(with_remedy(it, Error::LateRestore)),
+            (Content::Backup, _) => return Err(Error::PreparedRestore),
             (Content::Empty, None) => {
                 it.report.data = Some(Data::Empty);
                 return Ok(());
@@ -271,10 +332,13 @@ impl Standby {
                 }
             }
         };
+        it.files.check(&it.settings);
+        self.follow(it, None)?;
         if let Some(repair) = repair {
             return self.begin(it, repair);
         }
         directory::prepare_standby(&it.settings)?;
+        it.admit();
         self.raised = if self.setback.is_some() { limits::raised_options(&it.settings) } else { Vec::new() };
         self.phase = Phase::Starting(server::start(&it.settings, &self.raised, it.waker())?);
         (self.started, self.scanned) = (Instant::now(), None);
@@ -293,10 +357,7 @@ impl Standby {
             server::reload(&it.settings);
         }
         if is_paused && limits::are_too_low(&it.settings, &mut it.sessions) {
-            self.pause(
-                it,
-                "it must restart, because the primary has higher limits, such as `max_connections`".to_owned(),
-            );
+            self.pause(it, Error::LowLimits);
             return self.begin(it, Repair::Restart);
         }
         // A paused standby would never reach the timeline of a new primary, whose writes wait for it.
@@ -307,10 +368,7 @@ impl Standby {
             let (system, end) = it.sessions.read_end()?;
             it.report.data = knows_end.then_some(Data::Log { system, end });
         } else if !is_configured {
-            return Err(format!(
-                "the server does not accept its configuration files. See: paceline logs {}",
-                it.settings.name
-            ));
+            return Err(Error::NotConfigured);
         } else if !is_streaming && !is_new {
             let (system, end) = it.sessions.read_end()?;
             // A record that was received in part needs no rewind.
@@ -320,13 +378,9 @@ impl Standby {
             it.sessions.close_replication();
         }
         match (is_paused, !is_streaming && it.cluster.primary().is_some()) {
-            (true, _) => {
-                Err("the replay is paused. To continue it, run there: SELECT pg_wal_replay_resume()".to_owned())
-            }
-            _ if self.offer.stalled_for() > STUCK_TIMEOUT => {
-                Err(format!("the replay stands still. See: paceline logs {}", it.settings.name))
-            }
-            (_, true) => Err(format!("the server receives no WAL. See: paceline logs {}", it.settings.name)),
+            (true, _) => Err(Error::PausedReplay),
+            _ if self.offer.0.stalled_for(self.offer.1.elapsed()) > STUCK_TIMEOUT => Err(Error::StalledReplay),
+            (_, true) => Err(Error::NoWal),
             _ => Ok(()),
         }
     }
@@ -337,20 +391,23 @@ impl Standby {
         let Some((record, primary)) = it.cluster.primary() else { return Ok(None) };
         check_system(it, system)?;
         if own.timeline > record.timeline {
-            return Err(with_remedy(it, "it was promoted outside of the cluster, which also prevents a failover"));
+            return Err(with_remedy(it, Error::PromotedByHand));
         }
         let log = read_primary(it)?;
         let since = self.stuck.insert(stuck.unwrap_or((own, Instant::now()))).1;
-        let fork: Option<Lsn> =
-            History::parse(&directory::history_file(&it.settings, own.timeline), own).fork_from(&log.history);
-        Ok(match fork {
-            Some(fork) if fork >= log.oldest && stuck.is_none_or(|_| since.elapsed() < STUCK_TIMEOUT) => {
-                Some(Repair::Rewind(primary.clone(), fork))
-            }
-            Some(_) => Some(Repair::Copy(primary.clone(), fork)),
-            None => (lacks_wal && (own.lsn < log.oldest || since.elapsed() > STUCK_TIMEOUT))
-                .then(|| Repair::Copy(primary.clone(), None)),
-        })
+        let has_archive = || server::show(&it.settings, "restore_command").is_ok_and(|it| !it.is_empty());
+        let standby = StuckStandby {
+            history: History::parse(&directory::history_file(&it.settings, own.timeline), own),
+            duration: since.elapsed(),
+            lacks_wal,
+            may_fetch: lacks_wal && self.fetched != Some(own.lsn) && has_archive(),
+            size: directory::measure(&it.settings),
+        };
+        Ok(standby.choose_remedy(&log).map(|remedy| match remedy {
+            Remedy::Fetch => Repair::Fetch(log.history, (*self.fetched.insert(own.lsn), log.oldest)),
+            Remedy::Rewind(fork) => Repair::Rewind(primary.clone(), fork),
+            Remedy::Copy(fork) => Repair::Copy(primary.clone(), fork),
+        }))
     }
 
     /// Returns `true` if this instance has every acknowledged write. Otherwise it fetches them, if another one has.
@@ -384,23 +441,24 @@ fn are_standbys_ready(it: &Instance) -> bool {
 }
 
 /// Reads the log of the primary, and checks that it is the recorded one.
-fn read_primary(it: &Instance) -> Result<query::PrimaryLog> {
-    let (record, primary) = it.cluster.primary().ok_or("there is no primary")?;
-    let log = query::read_primary_log(&it.settings, primary)
-        .map_err(|why| format!("cannot use the primary on {}: {}", record.primary, access::explain(why)))?;
-    let is_recorded = (log.system, log.timeline) == (record.system, record.timeline);
-    is_recorded.then_some(log).ok_or_else(|| format!("the server on {} is not the recorded primary", record.primary))
+fn read_primary(it: &Instance) -> Result<PrimaryLog> {
+    let (record, primary) = it.cluster.primary().ok_or(Error::NoPrimary)?;
+    let found = query::read_primary_log(&it.settings, primary)
+        .map_err(|why| Error::UnusablePrimary(record.primary.clone(), access::explain(why).into()))?;
+    let recorded =
+        found.filter(|(system, log)| (*system, log.history.end().timeline) == (record.system, record.timeline));
+    recorded.map(|it| it.1).ok_or_else(|| Error::WrongPrimary(record.primary.clone()))
 }
 
 /// Checks that the data directory has the database of the cluster.
 fn check_system(it: &Instance, system: u64) -> Result {
     match it.cluster.record.as_ref().filter(|record| record.system != system) {
-        Some(_) if it.cluster.primary().is_some() => Err(with_remedy(it, "it has another database than the primary")),
-        Some(_) if !it.cluster.is_forced => Err(OTHER_DATABASE.to_owned()),
+        Some(_) if it.cluster.primary().is_some() => Err(with_remedy(it, Error::OtherDatabase)),
+        Some(_) if !it.cluster.is_forced => Err(Error::OtherDatabase),
         _ => Ok(()),
     }
 }
 
-fn with_remedy(it: &Instance, why: &str) -> String {
-    format!("{why}. To get a copy of the primary, rename {} there", it.settings.data.display())
+fn with_remedy(it: &Instance, why: Error) -> Error {
+    Error::NeedsCopy(why.into(), it.settings.data.clone())
 }

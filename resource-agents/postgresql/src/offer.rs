@@ -1,0 +1,63 @@
+//! Promotion score of a standby. It only guides the cluster to an instance whose promotion succeeds soon, and costs least.
+
+use crate::Lsn;
+use std::time::Duration;
+
+/// Score of a standby that has replayed all its WAL. That of the primary is higher.
+pub const SCORE: u32 = 1000;
+
+/// Bytes of received WAL that cost a point until they are replayed.
+const BYTES_PER_POINT: u64 = 256 << 20;
+
+/// Points that missing slots cost, and those that a disk costs which is almost full.
+const HANDICAPS: (u32, u32) = (100, 200);
+
+/// Time for which a standby keeps its score after the end of the primary, while the others report their positions.
+const GRACE: Duration = Duration::from_secs(2);
+
+/// Time without progress of the replay that halves the score.
+const STALL: Duration = Duration::from_secs(1);
+
+/// State of a standby.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Candidate {
+    /// `true` if it can be promoted; `None` while that is about to become known.
+    pub is_eligible: Option<bool>,
+    /// End of the replayed WAL, and the number of bytes that wait for their replay; `None` if the server does not reply.
+    pub replay: Option<(Lsn, u64)>,
+    /// `true` if it has replayed all its WAL, and gets no more.
+    pub lacks_wal: bool,
+    /// `true` if its promotion would lose a slot that can follow.
+    pub lacks_slots: bool,
+    /// `true` if its disk is almost full.
+    pub lacks_space: bool,
+}
+
+/// Promotion score over time. Times count from any fixed moment.
+#[derive(Debug, Default)]
+pub struct Offer {
+    /// Last time at which the instance could be promoted.
+    eligible: Option<Duration>,
+    /// Position at which the replay stands although there is more WAL, and since when.
+    stalled: Option<(Lsn, Duration)>,
+}
+
+impl Offer {
+    /// Returns the score, if the instance may be promoted.
+    pub fn update(&mut self, now: Duration, it: Candidate) -> Option<u32> {
+        self.eligible = it.is_eligible.map_or(self.eligible, |it| it.then_some(now));
+        let behind = it.replay.filter(|(_, backlog)| *backlog > 0 && !it.lacks_wal);
+        self.stalled = behind.map(|(lsn, _)| self.stalled.filter(|known| known.0 == lsn).unwrap_or((lsn, now)));
+        let most = if it.replay.is_none() || self.stalled_for(now) >= STALL { SCORE / 2 } else { SCORE };
+        let cost = it.replay.map_or(0, |(_, backlog)| (backlog / BYTES_PER_POINT) as u32)
+            + u32::from(it.lacks_slots) * HANDICAPS.0
+            + u32::from(it.lacks_space) * HANDICAPS.1;
+        self.eligible.filter(|at| now - *at < GRACE).map(|_| most.saturating_sub(cost))
+    }
+
+    /// Returns the time for which the replay has made no progress.
+    #[must_use]
+    pub fn stalled_for(&self, now: Duration) -> Duration {
+        self.stalled.map_or(Duration::ZERO, |it| now - it.1)
+    }
+}

@@ -276,6 +276,11 @@ pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) ->
         roll_out.old_revision = (!roll_out.old.is_empty()).then_some(old_revision);
         let rename = |(name, node): (ResourceId, NodeId)| (renames.get(&name).cloned().unwrap_or(name), node);
         roll_out.bans = roll_out.bans.into_iter().map(rename).collect();
+        // The missing scores may need the new definition on the promoted instance, whose turn is the last one.
+        if is_changed && matches!(roll_out.obstacle, Some(RollOutObstacle::Promotion(_))) {
+            let nodes = BTreeSet::from_iter(names.iter().flat_map(|name| cib.status.nodes.active_nodes(name)));
+            roll_out.unpromotable = nodes.iter().filter(|node| !cib.offers_promotion(&clone, node)).count();
+        }
         let resumes = is_changed || roll_out.rolled_back.is_some() && roll_out.old.is_empty();
         if resumes {
             let histories = cib.status.nodes.values().flat_map(|node| node.resources.values());

@@ -209,6 +209,18 @@ fn a_release_that_never_offers_promotion_is_rolled_back() {
 }
 
 #[test]
+fn a_correction_reaches_a_promoted_instance_that_has_cut_off_the_others() {
+    let file = |release| clone(release, "promotable = true\n");
+    let mut cluster = Cluster::idle(THREE, &file(1));
+    THREE.iter().for_each(|name| cluster.set_attribute(name, "master-many", Some("5")));
+    change(&mut cluster, &file(2));
+    ["beta", "gamma"].iter().for_each(|name| cluster.set_attribute(name, "master-many", None));
+    expect(&mut cluster, 60, "121");
+    change(&mut cluster, &file(3));
+    expect(&mut cluster, 60, "333");
+}
+
+#[test]
 fn a_roll_out_waits_for_a_job_and_a_reboot_for_the_roll_out() {
     let rest = address("[jobs.backup]\nrun = \"save\"\nschedule = \"* * * * *\"\nwith = \"vip\"\n");
     let mut cluster = Cluster::idle(THREE, &clone(1, &rest));

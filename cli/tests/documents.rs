@@ -141,7 +141,14 @@ fn definitions(page: &str) -> Vec<String> {
 #[test]
 fn no_two_pages_use_the_same_name_or_address() {
     // These pages have clusters of their own, or show a line of another page.
-    let others = ["explain.md", "reference.md", "pacemaker/pcs.md", "install/from-file.md", "fencing/passwords.md"];
+    let others = [
+        "explain.md",
+        "reference.md",
+        "pacemaker/pcs.md",
+        "install/from-file.md",
+        "fencing/passwords.md",
+        "postgresql/settings.md",
+    ];
     let book = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
     let summary = std::fs::read_to_string(book.join("SUMMARY.md")).unwrap();
     let pages = summary.lines().filter_map(|line| line.split_once("](")?.1.strip_suffix(')'));

@@ -21,10 +21,10 @@ const OF_CLONE: [&str; 7] = [
 ];
 
 /// Settings that only the agent may set, or that it must find in the files of the host.
-const RESERVED: &str = "config_file data_directory hba_file hot_standby include include_dir include_if_exists port \
-    primary_conninfo primary_slot_name recovery_min_apply_delay recovery_target recovery_target_action \
-    recovery_target_inclusive recovery_target_lsn recovery_target_name recovery_target_time recovery_target_timeline \
-    recovery_target_xid synchronized_standby_slots synchronous_standby_names wal_log_hints";
+const RESERVED: &str = "config_file data_directory hba_file hot_standby include include_dir include_if_exists \
+    listen_addresses port primary_conninfo primary_slot_name recovery_min_apply_delay recovery_target \
+    recovery_target_action recovery_target_inclusive recovery_target_lsn recovery_target_name recovery_target_time \
+    recovery_target_timeline recovery_target_xid synchronized_standby_slots synchronous_standby_names wal_log_hints";
 
 /// Other settings that need a restart: those with the context `postmaster` in PostgreSQL 15 to 18, and `ssl`, which the
 /// agent reads at the start.
@@ -32,7 +32,7 @@ const AT_START: &str = "archive_mode autovacuum_freeze_max_age autovacuum_max_wo
     autovacuum_multixact_freeze_max_age autovacuum_worker_slots bonjour bonjour_name cluster_name \
     commit_timestamp_buffers data_sync_retry debug_io_direct dynamic_shared_memory_type event_source external_pid_file \
     huge_page_size huge_pages ident_file ignore_invalid_pages io_max_combine_limit io_max_concurrency io_method \
-    jit_provider listen_addresses logging_collector max_active_replication_origins max_connections \
+    jit_provider logging_collector max_active_replication_origins max_connections \
     max_files_per_process max_locks_per_transaction max_logical_replication_workers max_notify_queue_pages \
     max_pred_locks_per_transaction max_prepared_transactions max_replication_slots max_wal_senders \
     max_worker_processes min_dynamic_shared_memory multixact_member_buffers multixact_offset_buffers notify_buffers \
@@ -42,7 +42,7 @@ const AT_START: &str = "archive_mode autovacuum_freeze_max_age autovacuum_max_wo
     transaction_buffers unix_socket_directories unix_socket_group unix_socket_permissions wal_buffers \
     wal_decode_buffer_size wal_level";
 
-/// Replaces the short forms in a file. What is added has the position of the option that it comes from.
+/// Replaces the short forms in a file. New values have the position of the option that they come from.
 pub(super) fn expand(file: &mut DeTable<'_>, report: &mut Report<'_>) {
     let Some(DeValue::Table(resources)) = file.get_mut("resources").map(Spanned::get_mut) else { return };
     let mut added = Vec::new();
@@ -81,8 +81,8 @@ fn read_parameters(fields: &Fields<'_>, report: &mut Report<'_>) -> Vec<(&'stati
     for (name, value) in fields.pairs("settings") {
         let is_in = |list: &str| list.split(' ').any(|it| it.eq_ignore_ascii_case(name.value));
         if is_in(RESERVED) {
-            let hint = "remove it; the agent has the parameters `port`, `datadir` and `confdir`".to_owned();
-            report.error(name.span.clone(), format!("only the agent can set `{}`", name.value), Some(hint));
+            let hint = "remove it; the agent sets it, or reads it from the files of each host".to_owned();
+            report.error(name.span.clone(), format!("`{}` cannot be in the cluster file", name.value), Some(hint));
         }
         let value = value.value.replace('\\', "\\\\").replace('\'', "''").replace('\n', "\\n");
         if is_in(AT_START) { &mut at_start } else { &mut settings }.push(format!("{} = '{value}'", name.value));

@@ -219,3 +219,20 @@ fn a_stored_file_may_contain_what_new_files_must_not() {
     let warned = |parsed: &crate::ParsedFile| parsed.problems.iter().map(|it| it.message.clone()).collect::<Vec<_>>();
     assert_eq!(warned(&new), warned(&stored));
 }
+
+#[test]
+fn one_table_describes_a_database() {
+    let file = |settings: &str| {
+        format!(
+            "cluster.name = \"t\"\nnodes.a.addresses = [\"10.0.0.1\"]\nproperties.fencing-enabled = false\n\
+             [resources.db]\nagent = \"postgresql\"\nreplicas = 1\naddress = \"10.0.0.50\"\nsettings = {{ {settings} }}\n\
+             params = {{ datadir = \"/d\", password = \"${{secret:p}}\", without_standby = \"continue\" }}\n"
+        )
+    };
+    let config = config(&file("shared_buffers = \"1GB\", search_path = \"it's\""));
+    assert_eq!(Vec::from_iter(config.resources.keys().map(ResourceId::as_str)), ["db", "db-address"]);
+    let written = format!("{:?}", config.written.resources);
+    let parts = ["db-replicas", "startup_settings", "shared_buffers = '1GB'", "search_path = 'it''s'"];
+    assert!(parts.iter().all(|it| written.contains(it)), "{written}");
+    assert!(parse(&file("listen_addresses = \"localhost\"")).config.is_none());
+}

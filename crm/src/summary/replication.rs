@@ -77,7 +77,7 @@ pub(super) fn replication_risks(cib: &Cib) -> impl Iterator<Item = Risk> {
         Some(
             risk.with_remedy(
                 format!(
-                    "Bring back a node with the data if you can. Forcing it loses {}. To force it",
+                    "If a node with the data is missing, bring it back. Forcing it loses {}. To force it",
                     single_line(&loss)
                 ),
                 command,

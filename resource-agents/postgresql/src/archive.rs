@@ -1,8 +1,8 @@
 //! Keeps the WAL archive complete when the primary changes.
 //!
 //! A promoted server archives only its own timeline. So the primary shares how far the archive is complete, and its
-//! successor marks all later files as ready. The archive may already have some of them. Many commands refuse such a file,
-//! which would block the archiver for ever, so a file of an earlier timeline is postponed if it fails.
+//! successor marks all later files as ready. The archive may already have some of them. Many commands refuse such a
+//! file, which would block the archiver for ever, so a file of an earlier timeline is postponed if it fails.
 
 use crate::{History, Lsn, Position};
 use serde::{Deserialize, Serialize};
@@ -37,6 +37,9 @@ pub struct ArchiverState {
     /// Start of the last backup.
     #[serde(skip)]
     pub backup: Option<Position>,
+    /// `true` if the archive is known to have the file of the failed attempt.
+    #[serde(skip)]
+    pub is_duplicate: bool,
 }
 
 /// Mark of a file in `pg_wal/archive_status`.
@@ -67,8 +70,8 @@ pub struct Archiver {
 }
 
 impl Archiver {
-    /// Takes over from the primary that has left `earlier`. `history` ends at the start of the new timeline. `files` are
-    /// those in `pg_wal`, and `ready` those with this mark.
+    /// Takes over from the primary that has left `earlier`. `history` ends at the start of the new timeline. `files`
+    /// are those in `pg_wal`, and `ready` those with this mark.
     #[must_use]
     pub fn inherit(
         earlier: Option<Archive>,
@@ -115,8 +118,8 @@ impl Archiver {
         if let Some(name) =
             state.failed.1.as_ref().filter(|it| is_new && state.ready.contains(*it)).filter(is_inherited)
         {
-            // A checkpoint marks each old segment as ready that has no mark: one from before the archive, or a postponed one.
-            if Position::of_segment(name, self.size).is_some_and(|it| it.lsn < next.lsn) {
+            // A checkpoint marks old segments as ready: those from before the archive, and postponed ones.
+            if state.is_duplicate || Position::of_segment(name, self.size).is_some_and(|it| it.lsn < next.lsn) {
                 marks.insert(name.clone(), Mark::Done);
             } else if self.postponed.remove(name) != Some(None) || marks.contains_key(name) {
                 self.postponed.insert(name.clone(), Some(state.archived.0));
@@ -191,7 +194,8 @@ mod tests {
         let (mut archiver, old, own) = (promote(at(2, 0x40), "").0, segment(2, 4), segment(4, 5));
         let mut step = |archived, failures, failed: &String, ready: &[&String]| {
             let (ready, failed) = (ready.iter().map(|it| (*it).clone()).collect(), (failures, Some(failed.clone())));
-            let state = ArchiverState { end: Lsn(0x68), archived: (archived, None), failed, ready, backup: None };
+            let state =
+                ArchiverState { end: Lsn(0x68), archived: (archived, None), failed, ready, ..Default::default() };
             (archiver.step(&state).into_values().next(), archiver.archive.next.lsn.0, archiver.archive.gap.is_some())
         };
         assert_eq!(step(0, 1, &old, &[&old, &own]), (Some(Mark::None), 0x40, false));

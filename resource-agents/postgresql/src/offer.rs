@@ -1,4 +1,5 @@
-//! Promotion score of a standby. It only guides the cluster to an instance whose promotion succeeds soon, and costs least.
+//! Promotion score of a standby. It only guides the cluster to an instance whose promotion succeeds soon, and costs
+//! least.
 
 use crate::Lsn;
 use std::time::Duration;
@@ -23,7 +24,8 @@ const STALL: Duration = Duration::from_secs(1);
 pub struct Candidate {
     /// `true` if it can be promoted; `None` while that is about to become known.
     pub is_eligible: Option<bool>,
-    /// End of the replayed WAL, and the number of bytes that wait for their replay; `None` if the server does not reply.
+    /// End of the replayed WAL, and the number of bytes that wait for their replay; `None` if the server does not
+    /// reply.
     pub replay: Option<(Lsn, u64)>,
     /// `true` if it has replayed all its WAL, and gets no more.
     pub lacks_wal: bool,

@@ -1,6 +1,6 @@
 //! Chooses the repair of a standby that does not replicate.
 
-use crate::{History, Lsn};
+use crate::{History, Lsn, Position};
 use std::time::Duration;
 
 /// Time after which a standby is copied again if it gets no WAL, although the primary accepts its connections.
@@ -45,13 +45,15 @@ pub enum Remedy {
 }
 
 impl StuckStandby {
-    /// Returns the cheapest remedy; `None` while waiting may help. A rewind that changes nothing is repeated for as long
-    /// as a copy would take.
+    /// Returns the cheapest remedy; `None` while waiting may help. A rewind that changes nothing is repeated for as
+    /// long as a copy would take.
     #[must_use]
     pub fn choose_remedy(&self, primary: &PrimaryLog) -> Option<Remedy> {
         let copy_time = COPY.0 + Duration::from_secs(self.size / COPY.1);
         let is_too_old = self.history.end().lsn < primary.oldest;
-        match self.history.fork_from(&primary.history) {
+        // No log is ahead of the primary on its timeline. A rewind can note a position that it has not written yet.
+        let is_ahead = |fork: &Lsn| Position { lsn: *fork, ..self.history.end() } == primary.history.end();
+        match self.history.fork_from(&primary.history).filter(|fork| !is_ahead(fork)) {
             Some(fork) if fork >= primary.oldest && self.duration < copy_time => Some(Remedy::Rewind(fork)),
             Some(fork) => Some(Remedy::Copy(Some(fork))),
             None if !self.lacks_wal => None,
@@ -64,7 +66,6 @@ impl StuckStandby {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Position;
 
     #[test]
     fn a_copy_is_the_last_resort() {
@@ -82,5 +83,8 @@ mod tests {
             let standby = StuckStandby { history: log("", 1, end), duration, lacks_wal: true, may_fetch, size };
             assert_eq!(standby.choose_remedy(&primary), remedy, "{standby:?}");
         }
+        let history = log("1 0/20", 2, 0x48);
+        let rewound = StuckStandby { history, duration: Duration::ZERO, lacks_wal: false, may_fetch: false, size: 0 };
+        assert_eq!(rewound.choose_remedy(&primary), None);
     }
 }

@@ -1,7 +1,7 @@
 //! Makes replication slots follow the primary.
 //!
 //! The agent copies physical slots to the standbys. PostgreSQL copies logical ones with the option `failover`, if each
-//! standby streams through a slot of its own. No logical slot is ever created anew: its consumer would skip changes.
+//! standby streams through a slot of its own. No logical slot is ever created again: its consumer would skip changes.
 
 use crate::{Lsn, Nodes};
 use config::NodeId;

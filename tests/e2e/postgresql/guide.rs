@@ -84,6 +84,16 @@ pub fn restore() -> Result<(), String> {
         "{psql} \"INSERT INTO orders VALUES ('two pens')\"; sleep 2; date '+%F %T%z'; sleep 1; {psql} 'DROP TABLE orders'"
     );
     let time = page.hosts.run("alpha", &["sh", "-ec", &script])?;
+    // A restore fails, and the operator keeps the present data.
+    let commands = restore.split("<!-- wait -->").next().unwrap_or_default();
+    run_text(&mut page, &commands.replace("2027-01-05 09", "2037-01-05 09").replace("alpha", "gamma"))?;
+    wait_for("the failure", || {
+        page.hosts
+            .run("gamma", &["paceline", "status"])
+            .ok()
+            .filter(|it| Vec::from_iter(it.split_whitespace()).join(" ").contains("restore failed"))
+    })?;
+    page.hosts.run("gamma", &["sh", "-c", "mv /var/lib/postgresql/shop /var/lib/postgresql/failed"])?;
     run_with_waits(&mut page, &restore.replace("2027-01-05 09:30:00+01", time.trim()))
 }
 

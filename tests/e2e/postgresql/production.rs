@@ -1,7 +1,7 @@
 //! A database with an archive, slots and settings in the cluster file.
 
 use super::backup::{Backups, await_archive};
-use super::database::{DATA, Database, others, wait_for};
+use super::database::{DATA, Database, others, primary_with, wait_for};
 use super::faults::{power_cut, switchover};
 use super::subscriber::Subscriber;
 use crate::harness::hosts::{NODES, SERVICE};
@@ -113,11 +113,24 @@ pub fn settings(options: &str) -> Result<(), String> {
             db.await_status(&format!("pg on {standby} needs a restart for the new value of shared_buffers"))?;
             edit(db, standby, "$ d").and_then(|()| db.sql(standby, "SELECT pg_reload_conf()")).map(drop)
         })?;
+        db.step("switchovers with an error in the rules of all hosts", |db, primary| {
+            let edit = |script| {
+                NODES.iter().try_for_each(|it| db.shell(it, &format!("sed -i '{script}' {DATA}/pg_hba.conf")).map(drop))
+            };
+            edit("$ a host foo")?;
+            db.await_status("pg on alpha, beta and gamma cannot use a file")?;
+            for node in others(primary) {
+                db.paceline(&format!("resource move db {node} --wait"))?;
+                wait_for("two standbys", || primary_with(&db.hosts, 2))?;
+                std::thread::sleep(Duration::from_secs(2));
+            }
+            db.await_status("pg on alpha, beta and gamma cannot use a file").and_then(|_| edit("/host foo/ d"))
+        })?;
         db.step("power cut with a typing error on all hosts", |db, primary| {
             NODES.into_iter().try_for_each(|node| edit(db, node, "$ a work_men = 1MB"))?;
             db.await_status("pg on alpha, beta and gamma cannot use a file")?;
             power_cut(db, primary)?;
-            wait_for("two standbys", || super::database::primary_with(&db.hosts, 2))?;
+            wait_for("two standbys", || primary_with(&db.hosts, 2))?;
             NODES.into_iter().try_for_each(|node| edit(db, node, "/work_men/ d"))
         })
         .map(drop)

@@ -1,5 +1,5 @@
-//! Random faults under writes. Up to three overlap, and then the cluster must recover without an operator. At the end, a
-//! restore of the first backup has every acknowledged write, and with PostgreSQL 18 a subscriber too.
+//! Random faults under writes. Up to three overlap, and then the cluster must recover without an operator. At the end,
+//! a restore of the first backup has every acknowledged write, and with PostgreSQL 18 a subscriber too.
 //!
 //! ```text
 //! e2e chaos --postgresql [--minutes N] [--seed N] [--version-18]

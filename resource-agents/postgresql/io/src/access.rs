@@ -16,8 +16,9 @@ pub(super) const LAST_RULE: &str = "host all,replication paceline all reject";
 /// End of a rule for a member, or from the cluster file.
 const MARK: &str = "# written by paceline";
 
-/// Returns the parameters of each connection to another instance. The server must prove that it knows the role's verifier,
-/// within this TLS session, so its certificate needs no check. A `root.crt` and a Kerberos ticket are ignored.
+/// Returns the parameters of each connection to another instance. The server must prove that it knows the role's
+/// verifier, within this TLS session, so its certificate needs no check. A `root.crt` and a Kerberos ticket are
+/// ignored.
 pub(super) fn protection(settings: &Settings) -> String {
     let (mode, file) =
         settings.ca_file.as_deref().map_or(("require", Path::new("/dev/null/none")), |it| ("verify-full", it));

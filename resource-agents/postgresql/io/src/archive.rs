@@ -22,6 +22,13 @@ const TIMEOUTS: [Duration; 2] = [Duration::from_secs(5), Duration::from_secs(300
 /// Maximum size of the WAL that a standby gets from the archive before it replays that, in bytes.
 const MAX_FETCHED: u64 = 1 << 30;
 
+/// Path of a segment from the archive in the data directory. The server deletes this file at its next recovery.
+const DRAFT: &str = "pg_wal/RECOVERYXLOG";
+
+/// Timeouts of `restore_command`, in seconds: while a primary waits for it, and for a standby.
+const CHECK_TIMEOUT: &str = "5";
+const FETCH_TIMEOUT: &str = "600";
+
 /// Archive of a primary.
 pub(super) struct Archiving {
     archiver: Archiver,
@@ -57,7 +64,13 @@ impl Archiving {
 
     pub(super) fn step(&mut self, settings: &Settings, sessions: &mut Sessions, state: &ArchiverState) -> Result {
         let backup = self.archive().gap.and_then(|_| find_last_backup(settings, self.size));
-        let state = ArchiverState { ready: read_ready(settings), backup, ..state.clone() };
+        // Copies of a segment can differ after the record that ends it, and the archive then refuses the second one.
+        let is_inherited = |name: &&String| {
+            Position::of_segment(name, self.size).is_some_and(|it| it.timeline < self.archive().next.timeline)
+        };
+        let refused = state.failed.1.as_ref().filter(|_| state.failed.0 != self.state.failed.0).filter(is_inherited);
+        let is_duplicate = refused.is_some_and(|name| read_segment(settings, name, self.size, CHECK_TIMEOUT).is_ok());
+        let state = ArchiverState { ready: read_ready(settings), backup, is_duplicate, ..state.clone() };
         if state.ready.is_empty() || state.archived.0 != self.state.archived.0 {
             self.progressed = Instant::now();
         }
@@ -135,20 +148,25 @@ fn find_last_backup(settings: &Settings, size: u64) -> Option<Position> {
 /// Copies the segments between two offsets from the archive. The server itself would also follow a timeline that a test
 /// of a backup has left there, so it gets only those of the primary's `history`.
 pub(super) fn fetch(settings: &Settings, history: &History, (from, to): (Lsn, Lsn)) -> Result {
-    let (line, size) = (server::show(settings, "restore_command")?, directory::read_control(settings)?.segment_size);
-    let (draft, path) = ("pg_wal/RECOVERYXLOG", |name: &str| settings.data.join(name));
+    let (size, draft) = (directory::read_control(settings)?.segment_size, settings.data.join(DRAFT));
     for name in (from.0 / size..to.0.min(from.0 + MAX_FETCHED) / size).map(|it| history.segment_name(it, size)) {
-        let parts = line.split("%%").map(|it| it.replace("%f", &name).replace("%r", &name).replace("%p", draft));
-        let mut command = Command::new("/bin/sh");
-        command.arg("-c").arg(Vec::from_iter(parts).join("%")).current_dir(&settings.data).stdin(Stdio::null());
-        let _ = fs::remove_file(path(draft));
-        output(command.env("HOME", &settings.owner.dir).env_remove("OCF_RESKEY_password"))?;
-        if !fs::metadata(path(draft)).is_ok_and(|it| it.len() == size) {
-            return Err(Error::Program(format!("`restore_command` has returned an incomplete {name}")));
-        }
-        directory::sync(&path(draft))?;
+        read_segment(settings, &name, size, FETCH_TIMEOUT).and_then(|()| directory::sync(&draft))?;
         set_marks(settings, &[(name.clone(), Mark::Done)].into())?;
-        fs::rename(path(draft), path("pg_wal").join(name)).map_err(cannot("rename", &path(draft)))?;
+        fs::rename(&draft, draft.with_file_name(name)).map_err(cannot("rename", &draft))?;
     }
     Ok(())
+}
+
+/// Copies a segment from the archive to [`DRAFT`].
+fn read_segment(settings: &Settings, name: &str, size: u64, timeout: &str) -> Result {
+    let (line, draft) = (server::show(settings, "restore_command")?, settings.data.join(DRAFT));
+    let parts = line.split("%%").map(|it| it.replace("%f", name).replace("%r", name).replace("%p", DRAFT));
+    let mut command = Command::new("timeout");
+    command.args([timeout, "/bin/sh", "-c", &Vec::from_iter(parts).join("%")]).current_dir(&settings.data);
+    let _ = fs::remove_file(&draft);
+    output(command.stdin(Stdio::null()).env("HOME", &settings.owner.dir).env_remove("OCF_RESKEY_password"))?;
+    let is_complete = fs::metadata(draft).is_ok_and(|it| it.len() == size);
+    is_complete
+        .then_some(())
+        .ok_or_else(|| Error::Program(format!("`restore_command` has returned an incomplete {name}")))
 }

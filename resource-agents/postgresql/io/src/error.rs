@@ -87,7 +87,7 @@ pub(super) enum Error {
     NoPrimary,
     #[error("cannot use the primary on {0}: {1}")]
     UnusablePrimary(NodeId, Box<Error>),
-    #[error("{0}. There, the role paceline needs scram-sha-256 in its first rule of pg_hba.conf, and for its password")]
+    #[error("{0}. There, the agent's role needs scram-sha-256 in its first rule of pg_hba.conf, and for its password")]
     UnprovenServer(String),
     #[error("the server on {0} is not the recorded primary")]
     WrongPrimary(NodeId),

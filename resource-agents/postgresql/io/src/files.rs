@@ -8,10 +8,15 @@ use api::replication::DatabaseRisk;
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::os::unix::fs::symlink;
 use std::path::PathBuf;
 
 /// File of the agent with the last valid settings.
 const LAST_VALID: &str = "last-valid.conf";
+
+/// File of the agent with the last valid rules for clients, and the link through which a server starts with them.
+const LAST_RULES: (&str, &str) = ("last-valid-hba.conf", "pg_hba.conf");
 
 /// Name of the rules for clients among the [`Digests`].
 const RULES: &str = "pg_hba.conf";
@@ -83,10 +88,14 @@ impl Files {
             let _ = directory::replace_file(&settings.work.join(LAST_VALID), &String::from_iter(lines));
         }
         self.seen = seen;
+        let rules = directory::read(&self.rules_file(settings)).unwrap_or_default();
         let error = "SELECT format('line %s of pg_hba.conf: %s', line_number, error) FROM pg_hba_file_rules \
                      WHERE error IS NOT NULL LIMIT 1;";
         self.errors[1] = sessions.run(error).map_or_else(|why| Some(why.to_string()), |mut rows| rows.pop());
-        let rules = access::normalize(&directory::read(&self.rules_file(settings)).unwrap_or_default());
+        if self.errors[1].is_none() && !rules.is_empty() {
+            let _ = directory::replace_file(&settings.work.join(LAST_RULES.0), &rules);
+        }
+        let rules = access::normalize(&rules);
         let shared = entries.iter().filter(|it| !LOCAL.split(' ').any(|start| it.0.starts_with(start)));
         let digest = |(name, value): (&str, &str)| {
             let hash = Sha256::digest([&self.seen.key, name, value].join("\0"));
@@ -118,6 +127,24 @@ impl Files {
             list_names(&self.seen.pending_restart).map(|names| DatabaseRisk::PendingRestart { names }),
         ];
         risks.into_iter().flatten().collect()
+    }
+}
+
+/// Returns the option with which a server starts with the last valid rules. It cannot change their path later, so this
+/// is a link.
+pub(super) fn use_last_rules(settings: &Settings) -> Option<String> {
+    let [copy, link] = [LAST_RULES.0, LAST_RULES.1].map(|name| settings.work.join(name));
+    let _ = fs::remove_file(&link);
+    (copy.exists() && symlink(copy, &link).is_ok()).then(|| format!("--hba-file={}", link.display()))
+}
+
+/// Makes a server that has started with [`use_last_rules`] read the operator's file at its next reload.
+pub(super) fn use_own_rules(settings: &Settings) {
+    let link = settings.work.join(LAST_RULES.1);
+    if fs::read_link(&link).is_ok_and(|it| it.ends_with(LAST_RULES.0))
+        && let Ok(own) = server::show(settings, "hba_file")
+    {
+        let _ = fs::remove_file(&link).and_then(|()| symlink(own, link));
     }
 }
 

@@ -1,5 +1,5 @@
-//! What a primary hands over to its successor: its replication slots, and the state of the archive. Each instance keeps
-//! it in a file, because the attributes of a primary end with it.
+//! State that a primary leaves to its successor: its replication slots, and the state of the archive. Each instance
+//! keeps it in a file, because the attributes of a primary end with it.
 
 use super::query::Sessions;
 use super::settings::Settings;

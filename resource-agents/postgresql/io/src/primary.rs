@@ -225,8 +225,8 @@ impl Primary {
     }
 }
 
-/// Passes the synchronous standbys to the server. A consumer of a failover slot gets only the changes that these and the
-/// `recorded` ones have, so that it is never ahead of the next primary.
+/// Passes the synchronous standbys to the server. A consumer of a failover slot gets only the changes that these and
+/// the `recorded` ones have, so that it is never ahead of the next primary.
 pub(super) fn configure(it: &mut Instance, standbys: &Nodes, recorded: &Nodes, slots: &mut LocalSlots) -> Result {
     let mut wanted = postgresql::standby_slots(slots, &(&(standbys | recorded) - &[it.settings.node.clone()].into()));
     let changes = postgresql::plan_primary(slots, &wanted);

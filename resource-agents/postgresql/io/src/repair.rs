@@ -102,7 +102,12 @@ fn copy(settings: &Settings, new: &Path, primary: &Endpoint, fork: Option<Lsn>) 
 fn restore(settings: &Settings) -> Result {
     [settings.work.join(REWINDING), settings.data.join(server::STANDBY_SIGNAL)].iter().try_for_each(|it| delete(it))?;
     server::start_and_wait(settings, || ())?;
-    processes::shut_down(settings, SHUTDOWN_TIMEOUT)
+    processes::shut_down(settings, SHUTDOWN_TIMEOUT)?;
+    // The standbys would copy the target, and log an error about it at each reload.
+    let path = settings.data.join("postgresql.auto.conf");
+    let text = directory::read(&path).unwrap_or_default();
+    let kept = String::from_iter(text.split_inclusive('\n').filter(|line| !line.starts_with("recovery_target")));
+    replace_file(&path, &kept).and_then(|_| sync(&path))
 }
 
 fn create(settings: &Settings, new: &Path) -> Result {

@@ -138,8 +138,8 @@ fn command(settings: &Settings, first: &[&str]) -> Command {
         command.args(["--hot-standby=off", "--listen-addresses=", "--recovery-target-action=promote"]);
         return command;
     }
-    // A standby would follow the timeline that a test of a backup has left in the archive, and stop at the target of the
-    // last restore.
+    // A standby would follow the timeline that a test of a backup has left in the archive, and stop at the target of
+    // the last restore.
     command.args(["--hot-standby=on", "--restore-command=", "--recovery-target-timeline=latest"]);
     command.args(["", "-lsn", "-name", "-time", "-xid"].map(|it| format!("--recovery-target{it}=")));
     command

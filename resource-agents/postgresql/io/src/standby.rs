@@ -1,7 +1,7 @@
 //! Steps of an instance that is no primary: it follows one, repairs its data, or compares it with that of the others.
 
 use super::directory::{self, Content};
-use super::files::list_names;
+use super::files::{self, list_names};
 use super::peers::{Endpoint, Report};
 use super::promotion::{compare_reports, describe_obstacle};
 use super::query::{self, State};
@@ -252,6 +252,7 @@ impl Standby {
                 if server::postmaster(&it.settings).and(server::socket_directory(&it.settings)).is_some() =>
             {
                 self.following.1 = Instant::now();
+                files::use_own_rules(&it.settings);
                 Phase::Running
             }
             phase => phase,
@@ -308,7 +309,11 @@ impl Standby {
     /// Starts the server, or the repair that it needs first.
     fn start(&mut self, it: &mut Instance) -> Result {
         let content = directory::inspect(&it.settings).map_err(|why| with_remedy(it, why))?;
-        it.report.is_restore |= matches!(content, Content::Backup) && !self.has_seen_primary;
+        match content {
+            Content::Backup => it.report.is_restore = !self.has_seen_primary,
+            Content::Empty if std::mem::take(&mut it.report.is_restore) => self.setback = None,
+            _ => {}
+        }
         let repair = match (content, it.cluster.primary()) {
             (Content::Empty | Content::Damaged, Some((_, primary))) => {
                 read_primary(it)?;
@@ -340,7 +345,10 @@ impl Standby {
         directory::prepare_standby(&it.settings)?;
         it.admit();
         self.raised = if self.setback.is_some() { limits::raised_options(&it.settings) } else { Vec::new() };
-        self.phase = Phase::Starting(server::start(&it.settings, &self.raised, it.waker())?);
+        let has_bad_rules = matches!(&self.setback, Some((Error::NoStart(why), ..)) if why.contains("hba"));
+        let rules = has_bad_rules.then(|| files::use_last_rules(&it.settings)).flatten();
+        let options = Vec::from_iter(self.raised.iter().cloned().chain(rules));
+        self.phase = Phase::Starting(server::start(&it.settings, &options, it.waker())?);
         (self.started, self.scanned) = (Instant::now(), None);
         it.on_started();
         Ok(())

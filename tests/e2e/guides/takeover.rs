@@ -226,7 +226,7 @@ pub fn with_state() -> Result<(), String> {
     // Each monitor runs again in this time, and can change a score.
     std::thread::sleep(Duration::from_secs(10));
     page.wait_until_idle()?;
-    let (after, status) = (on_all(&page, DATABASES)?, shell(&page, "alpha", "paceline status")?);
+    let (after, status) = (on_all(&page, DATABASES)?, shell(&page, "alpha", "paceline status --full")?);
     println!("{status}");
     if after != before || status.contains("Failures") {
         return Err(format!("the databases were {before:?}, and are now {after:?}\n{}", page.hosts.logs()));

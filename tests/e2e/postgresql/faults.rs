@@ -3,6 +3,7 @@
 use super::database::{DATA, Database, others, primary_with, version_18, wait_for};
 use super::writer::Writer;
 use crate::harness::hosts::{NODES, SERVICE};
+use api::summary::FailureSummary;
 use std::thread::sleep;
 use std::time::Duration;
 
@@ -77,7 +78,8 @@ pub fn of_instances(options: &str) -> Result<(), String> {
         for fault in ["pkill -KILL -x postgres", "pkill -KILL -f 'postgresql supervis[e]'", "pkill -STOP -x postgres"] {
             db.step(fault, |db, primary| {
                 db.shell(primary, fault)?;
-                db.await_status(&format!("pg on {primary} failed"))?;
+                let is_its_failure = |it: &FailureSummary| it.node.as_str() == primary;
+                wait_for("the failure", || db.summary().filter(|it| it.failures.iter().any(is_its_failure)))?;
                 db.settle().and_then(|_| db.paceline("resource cleanup --wait")).map(drop)
             })?;
         }

@@ -24,7 +24,7 @@ fn imitate(db: &mut Database, primary: &str) -> Result<(), String> {
 }
 
 pub fn impostors(options: &str) -> Result<(), String> {
-    Database::test(options, SERVICE, |db| {
+    Database::test(&format!("{options}\nparams.may_differ = \"pg_hba.conf\""), SERVICE, |db| {
         db.step("impostors", imitate)?;
         db.step("rules of the operator in front", |db, primary| {
             let edit = |script| db.shell(primary, &format!("sed -i '{script}' {DATA}/pg_hba.conf"));

@@ -16,7 +16,8 @@ ln -s ../made@.service "$1/bus.target.wants/made@a\x2db.service"
 const UNITS: [(&str, &str); 6] = [
     (
         "site.service",
-        "[Unit]\nOnFailure=alarm.service\n[Service]\nExecStart=/bin/sleep infinity\nExecStartPre=/bin/touch /run/ran\n\
+        "[Unit]\nOnFailure=alarm.service\nStartLimitIntervalSec=0\n\
+         [Service]\nExecStart=/bin/sleep infinity\nExecStartPre=/bin/touch /run/ran\n\
          ExecStopPost=/bin/touch /run/ran\n[Install]\nWantedBy=bus.target\n",
     ),
     ("alarm.service", "[Service]\nExecStart=/bin/touch /run/ran\nRemainAfterExit=yes\n"),

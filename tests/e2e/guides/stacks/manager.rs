@@ -121,7 +121,7 @@ impl Manager {
 
     /// Returns `true` if the status shows a failed operation.
     pub fn has_failures(self, hosts: &dyn Testbed) -> Result<bool, String> {
-        let status = hosts.shell(hosts.any_node()?, &self.adapt("paceline status"))?;
+        let status = hosts.shell(hosts.any_node()?, &self.adapt("paceline status --full"))?;
         Ok(status.contains("Failures") || status.contains("Failed Resource Actions"))
     }
 

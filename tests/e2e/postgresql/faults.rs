@@ -143,7 +143,9 @@ pub fn of_instances(options: &str) -> Result<(), String> {
             db.sql(primary, "CHECKPOINT; CHECKPOINT").and_then(|_| db.await_writes())?;
             for standby in others(primary) {
                 db.sql(standby, "CHECKPOINT").and_then(|_| db.shell(standby, "pkill -KILL -x postgres"))?;
-                db.await_status(&format!("pg on {standby} is not ready"))?;
+                // For a minute, this is only a detail of the crash.
+                let text = format!("pg on {standby} is not ready");
+                wait_for(&text, || db.summary().filter(|it| it.risks.iter().any(|risk| risk.text.contains(&text))))?;
             }
             db.stall(others(primary)[0]).and_then(|()| db.await_writes())?;
             db.lose(primary).and_then(|()| db.drop_packets(others(primary)[0], None))?;

@@ -84,6 +84,19 @@ fn is_silent(device: &Path) -> bool {
     reported.last().is_some_and(|last| *last != b'V') && heard.is_some_and(|since| since > TIMEOUT)
 }
 
+/// Waits until all nodes can be fenced, and for the moves that follow: a node gets services only after that.
+fn wait_until_armed(hosts: &Hosts) -> Result<(), String> {
+    hosts.wait_until_idle("alpha", NODES.len())?;
+    let began = Instant::now();
+    while hosts.paceline("alpha", &["fencing", "status"])?.matches("can be fenced now").count() != NODES.len() {
+        if began.elapsed() > 4 * BOUND {
+            return Err(format!("not all watchdogs are armed\n{}", hosts.paceline("alpha", &["fencing", "status"])?));
+        }
+        std::thread::sleep(POLL_INTERVAL);
+    }
+    hosts.wait_until_idle("alpha", NODES.len())
+}
+
 /// Makes gamma fail through `lose`: it must be reset in time, and only then may its service start on another node.
 fn check_reset(
     hosts: &mut Hosts,
@@ -95,7 +108,7 @@ fn check_reset(
         let status = hosts.paceline("alpha", &["status"]).unwrap_or_default();
         status.lines().any(|line| line.split_whitespace().take(3).eq(["web", "started", node]))
     };
-    hosts.wait_until_idle("alpha", NODES.len())?;
+    wait_until_armed(hosts)?;
     if !runs_on(hosts, "gamma") {
         return Err(format!("web is not on gamma\n{}", hosts.logs()));
     }
@@ -137,15 +150,7 @@ pub fn everything() -> Result<(), String> {
         fs::write(hosts.directory.join(format!("{node}.dog")), "").map_err(|error| error.to_string())?;
     }
     let dogs = Watchdogs::start(hosts.directory.clone(), hosts.directory.clone());
-    hosts.wait_until_idle("alpha", NODES.len())?;
-    let began = Instant::now();
-    while hosts.paceline("alpha", &["fencing", "status"])?.matches("can be fenced now").count() != NODES.len() {
-        if began.elapsed() > 4 * BOUND {
-            return Err(format!("not all watchdogs are armed\n{}", hosts.paceline("alpha", &["fencing", "status"])?));
-        }
-        std::thread::sleep(POLL_INTERVAL);
-    }
-
+    wait_until_armed(&hosts)?;
     let status = hosts.paceline("alpha", &["fencing", "status"])?;
     if status.contains("works") || !status.contains("armed, reset not checked") {
         return Err(format!("a check claims that a watchdog resets its host\n{status}"));
@@ -159,7 +164,7 @@ pub fn everything() -> Result<(), String> {
     hosts.boot("gamma")?;
     check_reset(&mut hosts, &dogs, "hung daemon", |hosts| signal(hosts, "gamma", "-STOP"))?;
     hosts.boot("gamma")?;
-    hosts.wait_until_idle("alpha", NODES.len())?;
+    wait_until_armed(&hosts)?;
 
     signal(&hosts, "beta", "-TERM")?;
     hosts.wait_until_idle("alpha", 2)?;

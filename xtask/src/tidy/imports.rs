@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 /// External crates that a pure package may use, because they do no I/O.
-const PURE_OUTSIDE: [&str; 27] = [
+const PURE_OUTSIDE: [&str; 29] = [
     "aes",
     "base64",
     "bincode",
@@ -26,7 +26,9 @@ const PURE_OUTSIDE: [&str; 27] = [
     "schemars",
     "self_cell",
     "serde",
+    "serde-saphyr",
     "serde_json",
+    "shlex",
     "sha1",
     "sha2",
     "smallvec",

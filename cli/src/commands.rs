@@ -198,7 +198,7 @@ enum Command {
     /// The file contains names and addresses of hosts, the logs of all daemons and of failed resources, the requests of
     /// operators, and the last decisions. Without --since, it covers 24 hours.
     Report(report::Args),
-    /// Show or edit the cluster file, undo a change, import a CIB
+    /// Show or edit the cluster file, undo a change, import a compose file or CIB
     #[command(subcommand)]
     Config(config::ConfigCommand),
     /// Wait until the cluster is idle, or something has a state

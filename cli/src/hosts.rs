@@ -46,7 +46,11 @@ pub(crate) fn check_reports(
     if actions.iter().any(|it| it.interrupts.is_some()) && !nowhere.is_empty() {
         return Err(refusal("services would stop, and no node can run what replaces them", nowhere));
     }
-    let resources = resources.iter().map(|((name, why), on)| format!("{name} cannot run on {}: {why}", on.join(", ")));
+    let resources = resources.iter().filter_map(|((name, why), on)| {
+        let allowed = config.allowed_nodes(name.as_str());
+        let on = Vec::from_iter(on.iter().copied().filter(|node| allowed.iter().any(|it| it.as_str() == *node)));
+        (!on.is_empty()).then(|| format!("{name} cannot run on {}: {why}", on.join(", ")))
+    });
     let alerts = alerts.iter().map(|((name, why), on)| format!("the alert {name} fails on {}: {why}", on.join(", ")));
     let unchecked = silent.iter().map(|node| format!("{node} did not check the file in time"));
     let images = config

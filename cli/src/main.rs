@@ -7,6 +7,7 @@ mod commands;
 mod draft;
 mod hosts;
 mod http;
+mod images;
 mod installed;
 mod reserved;
 

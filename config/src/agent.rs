@@ -116,18 +116,31 @@ pub struct Program {
 pub struct Container {
     /// `engine`: program that runs the container.
     pub engine: Engine,
-    /// `image`: name of the image, which must already be on the node.
+    /// `image`: name of the image. A start never pulls it.
     pub image: String,
     /// `run`: command line for `/bin/sh -c` inside the container; `None` for the command of the image.
     pub run: Option<String>,
+    /// `args`: arguments of the image's entry point, instead of `run`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub args: Vec<String>,
     /// `ports`: forwarded ports, in the syntax of `--publish`: `8080:80`.
     pub ports: Vec<String>,
-    /// `mounts`: mounted directories, in the syntax of `--volume`: `/srv/shop:/data`.
+    /// `mounts`: mounted directories, in the syntax of `--volume`: `/srv/shop:/data`. See [`crate::Mount`].
     pub mounts: Vec<String>,
     /// `env`: environment variables of the container.
     pub env: BTreeMap<String, String>,
-    /// `check`: command line that exits with 0 inside the container if the service is healthy.
+    /// `env-files`: paths of files on the node with further variables.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub env_files: Vec<String>,
+    /// `check`: command that exits with 0 inside the container if the service is healthy; `None` for the health check
+    /// of the engine.
     pub check: Option<String>,
+    /// Group whose network the container joins; `None` if it is not in a group with other containers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub network: Option<String>,
+    /// Names of the container in that network: `aliases`, and the name of the resource.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub aliases: Vec<String>,
     /// `engine-options`: further options of `podman run` or `docker run`.
     pub options: Vec<String>,
     /// `address`: address on which the ports are published. It moves with the container.
@@ -142,7 +155,7 @@ pub struct Container {
 }
 
 /// A container engine.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
 pub enum Engine {
     /// `podman`, the default.
     #[default]
@@ -224,10 +237,16 @@ impl AgentRef {
 
     /// Returns `true` if this kind of agent can have an action. Only the metadata shows whether an OCF agent has it.
     pub(crate) fn may_support(&self, action: &str) -> bool {
-        let has_inner_agent = matches!(self, AgentRef::Service(Service::Container(it)) if it.agent.is_some());
+        let has_inner_agent = self.container().is_some_and(|it| it.agent.is_some());
         !matches!(self, AgentRef::Command(_) | AgentRef::Service(_))
             || matches!(action, "start" | "stop" | "monitor")
             || has_inner_agent && matches!(action, "promote" | "demote" | "notify")
+    }
+
+    /// Returns the definition of a container.
+    #[must_use]
+    pub fn container(&self) -> Option<&Container> {
+        if let AgentRef::Service(Service::Container(container)) = self { Some(container) } else { None }
     }
 
     /// Returns `true` for a fence agent.

@@ -5,6 +5,7 @@
 mod action;
 mod address;
 mod colocation;
+mod container;
 mod duplicate;
 mod fencing;
 mod guest;
@@ -68,6 +69,8 @@ pub(crate) fn check(config: &Config, spots: &Positions, report: &mut Report<'_>)
     check.check_databases();
     check.check_colocations();
     check.check_placement();
+    check.check_container_data();
+    check.check_optional_orders();
     check.check_stickiness();
     check.check_spread();
 }

@@ -188,7 +188,7 @@ impl<'c> OrderGraph<'c> {
         self.number.insert(&resource.id, at);
         let parts: Vec<usize> = resource.parts().into_iter().map(|part| self.add_resource(part)).collect();
         match resource.kind {
-            ResourceKind::Group(_) => {
+            ResourceKind::Group(_) if resource.is_ordered_group() => {
                 self.in_groups.extend(parts.iter().copied().chain([at]));
                 for &action in OrderAction::ALL {
                     let mut chain = parts.clone();

@@ -9,6 +9,7 @@ mod agent;
 mod alert;
 mod clone_constraint;
 mod constraint;
+mod container;
 mod database;
 mod device;
 mod fields;

@@ -82,6 +82,8 @@ pub(crate) struct Positions {
     pub(crate) orders: Vec<Range<usize>>,
     /// Positions of the ticket constraints, in the order of the configuration.
     pub(crate) tickets: Vec<Range<usize>>,
+    /// Mounts whose data must move with their container: its name, the directory or volume, and the position.
+    pub(crate) data: Vec<(String, String, Range<usize>)>,
 }
 
 impl Positions {

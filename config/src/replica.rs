@@ -20,6 +20,7 @@ impl Container {
         };
         Container {
             run: self.run.as_ref().map(fill),
+            args: self.args.iter().map(fill).collect(),
             ports: self.ports.iter().map(port).collect(),
             mounts: self.mounts.iter().map(fill).collect(),
             env: self.env.iter().map(|(name, value)| (name.clone(), fill(value))).collect(),

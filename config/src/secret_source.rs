@@ -3,6 +3,7 @@
 
 use crate::id::SecretId;
 use std::fmt;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 /// Location of a secret value on each node.
@@ -36,6 +37,8 @@ impl SecretSource {
     pub fn parse(value: &str) -> Option<Result<SecretSource, SourceError>> {
         let (kind, place) = value.strip_prefix("${")?.strip_suffix('}')?.split_once(':')?;
         Some(match kind {
+            // This is a longer text that begins and ends with references.
+            _ if kind != "command" && place.contains('}') => return None,
             "file" if !Path::new(place).is_absolute() => Err(SourceError("the path of a secret must begin with /")),
             "file" => Ok(SecretSource::File(PathBuf::from(place))),
             "credential" if place.is_empty() || place.starts_with('.') || place.contains('/') => {
@@ -51,10 +54,24 @@ impl SecretSource {
         })
     }
 
-    /// Returns `true` if a longer text contains a reference, which would not be resolved.
-    pub(crate) fn contains_reference(value: &str) -> bool {
-        SecretSource::parse(value).is_none()
-            && ["${file:", "${credential:", "${command:", "${secret:"].iter().any(|it| value.contains(it))
+    /// Returns the references in a value, with their byte ranges. Within a longer text, each ends at the first `}`.
+    #[must_use]
+    pub fn find_all(value: &str) -> Vec<(Range<usize>, Result<SecretSource, SourceError>)> {
+        if let Some(whole) = SecretSource::parse(value) {
+            return vec![(0..value.len(), whole)];
+        }
+        let find = |(at, _): (usize, &str)| {
+            let kind =
+                ["file:", "credential:", "command:", "secret:"].iter().find(|it| value[at + 2..].starts_with(*it))?;
+            let end = value[at..].find('}').map_or(value.len(), |length| at + length + 1);
+            let source = match SecretSource::parse(&value[at..end]) {
+                _ if *kind == "command:" => Err(SourceError("a command must be the whole value")),
+                Some(source) if !value[at + 2..end].contains("${") => source,
+                _ => Err(SourceError("a reference to a secret must end with }")),
+            };
+            Some((at..end, source))
+        };
+        value.match_indices("${").filter_map(find).collect()
     }
 
     /// Returns `true` if a value is only a reference, which may be shown to everyone.

@@ -60,7 +60,7 @@ impl fmt::Display for SecretUser {
 
 /// Returns the stored secrets to which these values refer.
 pub fn secrets_named(values: impl IntoIterator<Item = impl AsRef<str>>) -> impl Iterator<Item = SecretId> {
-    values.into_iter().filter_map(|value| match SecretSource::parse(value.as_ref())? {
+    values.into_iter().flat_map(|value| SecretSource::find_all(value.as_ref())).filter_map(|(_, source)| match source {
         Ok(SecretSource::Stored(name)) => Some(name),
         _ => None,
     })
@@ -76,18 +76,19 @@ pub fn secrets_in_sets<'s>(sets: impl IntoIterator<Item = &'s AttributeSet>) -> 
 #[must_use]
 pub fn is_secret_file(name: &str, value: &str) -> bool {
     let is_plain = name.chars().all(|it| it.is_ascii_alphanumeric() || it == '_');
-    is_plain && name.ends_with("_FILE") && secrets_named([value]).next().is_some()
+    is_plain && name.ends_with("_FILE") && matches!(SecretSource::parse(value), Some(Ok(SecretSource::Stored(_))))
 }
 
 impl AgentRef {
-    /// Returns the stored secrets in the environment of a program or container.
+    /// Returns the stored secrets in the environment of a program or container, and in its mounts.
     pub fn secrets(&self) -> impl Iterator<Item = SecretId> {
         let env = match self {
             AgentRef::Service(Service::Program(it)) => Some(&it.env),
             AgentRef::Service(Service::Container(it)) => Some(&it.env),
             _ => None,
         };
-        secrets_named(env.into_iter().flat_map(BTreeMap::values))
+        let mounts = self.container().into_iter().flat_map(|it| &it.mounts);
+        secrets_named(env.into_iter().flat_map(BTreeMap::values).chain(mounts))
     }
 }
 

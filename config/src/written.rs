@@ -185,6 +185,11 @@ impl Configuration {
 }
 
 impl Resource {
+    /// Returns `true` for a group whose members start in the order listed.
+    pub(crate) fn is_ordered_group(&self) -> bool {
+        matches!(self.kind, ResourceKind::Group(_)) && self.meta.iter().all(|set| set.values.ordered != Some(false))
+    }
+
     /// Returns the direct contents of the resource.
     #[must_use]
     pub fn parts(&self) -> Vec<&Resource> {

@@ -21,6 +21,7 @@ use crm::host_check::{HostNeeds, Validation};
 use crm::node::Input;
 use resource_agents::{Exit, Invocation, InvocationResult, StartError};
 use resource_agents_io::RunnerOptions;
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -38,6 +39,10 @@ const UNIT_DIRECTORIES: [&str; 4] =
 
 /// Parents of the directories in which podman and docker list their images.
 pub const IMAGE_DIRECTORIES: [&str; 2] = ["/var/lib/containers/storage", "/var/lib/docker/image"];
+
+/// Directories of the programs that provide the networks of podman.
+const PODMAN_PLUGINS: [&str; 5] =
+    ["/usr/lib/podman", "/usr/libexec/podman", "/usr/lib/cni", "/usr/libexec/cni", "/usr/local/libexec/podman"];
 
 /// Directories whose programs belong to packages. Others can be on a disk that the cluster mounts.
 const PROGRAM_DIRECTORIES: [&str; 3] = ["/usr/", "/bin/", "/sbin/"];
@@ -217,6 +222,7 @@ fn read_times(config: &Config, ocf_root: &Path) -> Vec<Option<SystemTime>> {
     }
     if agents().any(|agent| matches!(agent, AgentRef::Service(Service::Container(_)))) {
         directories.extend(with_subdirectories(&IMAGE_DIRECTORIES));
+        directories.extend(PODMAN_PLUGINS.map(PathBuf::from));
     }
     directories
         .extend(agents().flat_map(|agent| files(agent, ocf_root)).filter_map(|it| Some(it.parent()?.to_owned())));
@@ -245,6 +251,7 @@ fn files(agent: &AgentRef, ocf_root: &Path) -> Vec<PathBuf> {
         AgentRef::Service(Service::Program(it)) => {
             [Some(&it.run), it.check.as_ref()].into_iter().flatten().filter_map(|line| program(line)).collect()
         }
+        AgentRef::Service(Service::Container(it)) => it.env_files.iter().map(PathBuf::from).collect(),
         AgentRef::Service(_) | AgentRef::Fencing(_) | AgentRef::Other { .. } => Vec::new(),
     }
 }
@@ -259,6 +266,7 @@ fn program(line: &str) -> Option<PathBuf> {
 fn find_problems(agents: &Agents, ocf_root: &Path, programs: &Programs) -> Vec<HostProblem> {
     let mut problems: Vec<HostProblem> = Vec::new();
     let units: BTreeMap<&str, &ResourceId> = units(agents).map(|(resource, unit)| (unit, resource)).collect();
+    let resolver = LazyCell::new(|| programs.find_missing_resolver());
     for (resource, agent) in agents {
         let missing = files(agent, ocf_root).into_iter().find(|file| !file.exists());
         let kind = missing.map(|file| HostFault::MissingFile(file.display().to_string()));
@@ -266,7 +274,11 @@ fn find_problems(agents: &Agents, ocf_root: &Path, programs: &Programs) -> Vec<H
             AgentRef::Service(Service::Container(container)) => {
                 let hangs = HostFault::Hangs(container.engine.as_str().to_owned());
                 // An engine that hangs is started only once.
-                if problems.iter().any(|it| it.kind == hangs) { Some(hangs) } else { programs.find_image(container) }
+                let needs_resolver = container.network.is_some() && container.engine == Engine::Podman;
+                match problems.iter().any(|it| it.kind == hangs) {
+                    true => Some(hangs),
+                    false => programs.find_image(container).or_else(|| needs_resolver.then(|| resolver.clone())?),
+                }
             }
             _ => None,
         });
@@ -321,6 +333,17 @@ impl Programs {
         let args = args.into_iter().map(str::to_owned).collect();
         let invocation = Invocation { search: self.search.clone(), ..Invocation::new(program, args, self.timeout) };
         self.runtime.block_on(resource_agents_io::run(invocation, &RunnerOptions::default()))
+    }
+
+    /// Returns the program that podman lacks to resolve the names of containers. Without it, they start all the same.
+    fn find_missing_resolver(&self) -> Option<HostFault> {
+        let (program, package) = match self.run("podman", ["info", "--format={{.Host.NetworkBackend}}"]).stdout.trim() {
+            "netavark" => ("aardvark-dns", "aardvark-dns"),
+            "cni" => ("dnsname", "the CNI plugin dnsname"),
+            _ => return None,
+        };
+        let is_installed = PODMAN_PLUGINS.iter().any(|it| Path::new(it).join(program).exists());
+        (!is_installed).then(|| HostFault::MissingFile(format!("{package}, which resolves the names of containers,")))
     }
 
     /// Returns the problem of a container's image, if there is one.

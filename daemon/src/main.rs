@@ -26,6 +26,7 @@ mod guest_credential;
 mod host;
 mod host_checks;
 mod image_checks;
+mod image_pulls;
 mod inbox;
 mod installed_program;
 mod journal;

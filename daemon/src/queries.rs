@@ -4,6 +4,7 @@
 use crate::audit::AuditStore;
 use crate::decisions::DecisionFiles;
 use crate::events::EventReader;
+use crate::image_pulls::ImagePulls;
 use crate::local::LocalConfig;
 use crate::log_pages::{read_page, write_output};
 use crate::task_thread::TaskThread;
@@ -37,6 +38,7 @@ struct Stores {
     /// `None` on a remote node.
     events: Option<EventReader>,
     services: ServiceOptions,
+    pulls: ImagePulls,
     followers: Semaphore,
     readers: Semaphore,
 }
@@ -61,6 +63,7 @@ impl Queries {
             decisions: DecisionFiles::new(&local.state_directory),
             events,
             services,
+            pulls: ImagePulls::default(),
             followers: Semaphore::new(MAX_FOLLOWERS),
             readers: Semaphore::new(MAX_READERS),
         };
@@ -99,6 +102,7 @@ impl Stores {
             Query::DecisionInput { number, offset, with_secrets } => QueryReply::DecisionInput(
                 spawn_blocking(move || it.decisions.read_input(number, offset, with_secrets)).await??,
             ),
+            Query::Image(query) => QueryReply::Image(it.pulls.answer(query).await?),
             Query::Incidents(missed) => {
                 let read = move || IncidentReply::new(&missed, it.events.iter().flat_map(EventReader::events));
                 QueryReply::Incidents(spawn_blocking(read).await?)

@@ -1,4 +1,4 @@
-//! Reads a Pacemaker CIB into a [`Situation`], or converts it to a cluster file.
+//! Reads a Pacemaker CIB into a [`Situation`], or converts it to a cluster file. Also converts compose files.
 //!
 //! This package knows the CIB's format: elements, attributes, references, and names that Pacemaker has changed. If a
 //! CIB has an option under its old and its current name, the current one takes precedence. Scores, rules and options
@@ -9,6 +9,7 @@ mod alert;
 mod attributes;
 mod bundle;
 mod cluster_file;
+mod compose;
 mod constraint;
 mod convert;
 mod device;
@@ -32,6 +33,7 @@ mod unsupported;
 mod xml;
 
 pub use cluster_file::{cluster_file, with_cluster_file};
+pub use compose::{ComposeError, ComposeInput, ConvertedCompose, convert_compose};
 pub use convert::{TUNING_OPTIONS, convert_cib, convert_cib_with_sbd, is_agent_property};
 pub use fixed::is_fixed_behavior;
 pub use legacy::{current_option, current_value};

@@ -181,7 +181,9 @@ impl LogSource {
             AgentRef::Service(Service::Container(it)) => {
                 self.writers.extend([calls, LogWriter::Container(name.clone())]);
                 self.secrets.extend(it.env.values().cloned());
-                self.add_lines(it.run.iter().chain(&it.check).chain(&it.options));
+                let parts = it.env.values().chain(&it.mounts).flat_map(|it| SecretSource::find_all(it));
+                self.secrets.extend(parts.filter_map(|(_, source)| Some(source.ok()?.to_string())));
+                self.add_lines(it.run.iter().chain(&it.check).chain(&it.options).chain([&it.args.join(" ")]));
             }
             AgentRef::Service(Service::Address(_)) | AgentRef::Fencing(_) | AgentRef::Other { .. } => {}
         }

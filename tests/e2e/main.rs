@@ -34,8 +34,8 @@ use nodes::{
 use postgresql::{faults, guide, hostile, production, tls};
 use random::{chaos, drawn};
 use services::{
-    agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ocf_contract, ownership,
-    planned_work, racks, renamed, replicas, replication, site, starts, systemd, unit_guard,
+    agent_calls, agents, broker, calls, compose, database, drbd, jobs, network_managers as managers, ocf_contract,
+    ownership, planned_work, racks, renamed, replicas, replication, site, starts, systemd, unit_guard,
 };
 use std::process::ExitCode;
 
@@ -188,6 +188,7 @@ fn untimed_tests() -> Vec<Test> {
         ("certificates: valid for minutes", Needs::Long(remote_hosts::FILES), remote_hosts::renewal::minutes),
         ("remote nodes: a guest", Needs::Long(remote_hosts::FILES), remote_hosts::guest),
         ("replicas: one name for two images", Needs::Long(replicas::FILES), replicas::same_name),
+        ("compose: the guide", Needs::Long(compose::FILES_OF_GUIDE), compose::guide),
         ("replicas: an agent in the image", Needs::Long(replicas::FILES), replicas::agent),
         ("services: checks with URLs", Needs::Time, services::checks::with_urls),
         ("services: output in a sandbox", Needs::Time, services::checks::output_of_programs),
@@ -356,6 +357,8 @@ fn timed_tests() -> Vec<Test> {
         ("sbd: disks that fail and hang", Needs::Long(sbd::FAULTS), sbd::faults),
         ("remote nodes: failures around them", Needs::Long(remote_hosts::FILES), remote_hosts::failures),
         ("remote nodes: a lease and a watchdog", Needs::Long(remote_hosts::FILES), remote_hosts::lease),
+        ("compose: an application on podman", Needs::Long(compose::FILES), || compose::application("podman")),
+        ("compose: an application on docker", Needs::Long(compose::FILES), || compose::application("docker")),
         ("replicas: a new image, and a broken one", Needs::Long(replicas::FILES), replicas::roll_out),
         ("life: reboots of two nodes, and with one off", Needs::Long(&[echo::PYTHON]), reboot::two_nodes),
         ("systemd: reboots of three hosts", Needs::Long(reboot::FILES), reboot::hosts),

@@ -5,6 +5,7 @@ pub mod agents;
 pub mod broker;
 pub mod calls;
 pub mod checks;
+pub mod compose;
 pub mod crash_loop;
 pub mod database;
 pub mod drbd;

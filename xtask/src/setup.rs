@@ -57,7 +57,10 @@ const NEEDED: [Package; 35] = [
 ];
 
 /// Packages for the nightly run.
-const NEEDED_AT_NIGHT: [Package; 28] = [
+const NEEDED_AT_NIGHT: [Package; 31] = [
+    ("docker-registry", "/usr/bin/docker-registry", "a registry of images"),
+    ("aardvark-dns", "/usr/lib/podman/aardvark-dns", "names of containers"),
+    ("iptables", "/usr/sbin/iptables", "networks of containers"),
     ("pgbackrest", "/usr/bin/pgbackrest", "backups of PostgreSQL"),
     ("pgbouncer", "/usr/sbin/pgbouncer", "a pooler for PostgreSQL"),
     ("keepalived", "/usr/sbin/keepalived", "the comparison with keepalived"),

@@ -48,8 +48,8 @@ pub(crate) struct ApplyOptions {
     pub(super) shows_plan: bool,
     #[command(flatten)]
     pub(super) run: RunOptions,
-    /// Skip the checks of agents, installed software and new fence devices; disable members of groups even if other
-    /// members stop with them
+    /// Skip the checks of agents, installed software and new fence devices, and pull no images; disable members of
+    /// groups even if other members stop with them
     #[arg(long)]
     force: bool,
     /// Print the differences, the actions and the new revision as JSON
@@ -248,7 +248,7 @@ pub(super) fn check_dry_run(
 }
 
 /// Checks that new service addresses are not reserved, that the members have the software of new resources, and that
-/// new fence devices and parameters work.
+/// new fence devices and parameters work. With the `depth` of a real change, it pulls missing images first.
 pub(super) fn check_environment(
     client: &mut Client,
     (text, config): (&str, &Config),
@@ -264,6 +264,9 @@ pub(super) fn check_environment(
             let failure = conflicts.into_iter().fold(failure, |failure, conflict| failure.because(conflict));
             return Err(failure.hint("use an address that belongs to no host: the cluster moves it between the nodes"));
         }
+    }
+    if depth == AgentCheck::Parameters {
+        crate::images::prepare_images(client, config, plan.differences.is_empty(), context.output)?;
     }
     let validate = plan.needs_validation && depth == AgentCheck::Parameters;
     if !plan.needs_host_check && !validate {

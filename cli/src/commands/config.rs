@@ -1,16 +1,15 @@
-//! `paceline config`: the active configuration, earlier ones, and conversion of a CIB from Pacemaker.
+//! `paceline config`: the active configuration, earlier ones, and conversion of the files of other tools.
 
 mod editor;
 mod history;
+mod import;
 
 pub(super) use history::expect_unchanged;
 
 use super::Context;
-use super::new_file::{confirm_path, create_file, write_private_file};
+use super::new_file::{confirm_path, write_private_file};
 use super::run_options::{RunOptions, always_waits};
-use super::source::{cib_failure, read_text};
 use crate::draft;
-use crate::installed::remove_unknown_parameters;
 use api::Revision;
 use api::control::{ControlRequest, ControlResponse};
 use client::{Client, Failure, REPLY_TIMEOUT};
@@ -48,20 +47,11 @@ pub(crate) enum ConfigCommand {
     Diff(history::Diff),
     /// Apply an earlier revision of the cluster file
     Restore(history::Restore),
-    /// Convert a CIB from Pacemaker (`cibadmin --query > cib.xml`) to a cluster file
+    /// Convert a compose file to resources, or a CIB from Pacemaker (`cibadmin --query > cib.xml`) to a cluster file
     ///
-    /// The cluster file is written to standard output or to --out, and a list of what could not be converted to
-    /// standard error.
-    Import {
-        /// CIB as XML; `-` for standard input
-        cib: PathBuf,
-        /// Name of the cluster, if the CIB has none
-        #[arg(long, default_value = "imported")]
-        name: String,
-        /// File to write; it must not exist
-        #[arg(long, value_name = "FILE")]
-        out: Option<PathBuf>,
-    },
+    /// The result is written to standard output or to --out. Standard error lists the omitted settings, and the
+    /// remaining decisions.
+    Import(import::Args),
 }
 
 pub(crate) fn run(command: &ConfigCommand, context: &Context<'_>) -> Result<(), Failure> {
@@ -72,7 +62,7 @@ pub(crate) fn run(command: &ConfigCommand, context: &Context<'_>) -> Result<(), 
         ConfigCommand::Log(args) => history::show_log(args, context),
         ConfigCommand::Diff(args) => history::show_diff(args, context),
         ConfigCommand::Restore(args) => history::restore_version(args, context),
-        ConfigCommand::Import { cib, name, out } => import_cib(cib, name, out.as_deref(), context),
+        ConfigCommand::Import(args) => import::run(args, context),
     }
 }
 
@@ -112,30 +102,5 @@ fn write_draft(path: &Path, how: RunOptions, context: &Context<'_>) -> Result<()
          paceline apply {0}",
         path.display()
     ));
-    Ok(())
-}
-
-fn import_cib(cib: &Path, name: &str, out: Option<&Path>, context: &Context<'_>) -> Result<(), Failure> {
-    let sbd = ["/etc/sysconfig/sbd", "/etc/default/sbd"].iter().find_map(|path| std::fs::read_to_string(path).ok());
-    let mut written = ::import::convert_cib_with_sbd(&read_text(cib)?, name, &sbd.unwrap_or_default())
-        .map_err(|error| cib_failure(cib, error))?;
-    if let Some((text, unknown)) = remove_unknown_parameters(&written.text) {
-        written.text = text;
-        written.left_out.extend(unknown);
-    }
-    match out {
-        None => context.output.print(&written.text),
-        Some(path) => {
-            create_file(path, &written.text).map_err(|error| Failure::cannot("write the cluster file", path, error))?;
-            context.output.line(&format!("wrote {}; next: paceline check {0}", path.display()));
-        }
-    }
-    for item in &written.left_out {
-        context.output.note(&format!("left out: {item}"));
-    }
-    let Some(config) = ::config::parse(&written.text).config else { return Ok(()) };
-    for (_, reason) in ::import::find_stack_clients(&config.written) {
-        context.output.note(&reason);
-    }
     Ok(())
 }

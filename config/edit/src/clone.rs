@@ -11,7 +11,7 @@ use toml_edit::{Item, Value};
 const CLONE_USAGE: &str = "resource clone RESOURCE [NAME] [NAME=VALUE ...]";
 
 /// Constraint options that a resource's own table can contain.
-const CONSTRAINT_OPTIONS: [&str; 5] = ["prefer", "avoid", "after", "with", "with-promoted"];
+const CONSTRAINT_OPTIONS: [&str; 6] = ["prefer", "avoid", "after", "wait-for", "with", "with-promoted"];
 
 impl Editor {
     /// Applies `resource clone|promotable RESOURCE [NAME] [NAME=VALUE ...]` to the file.

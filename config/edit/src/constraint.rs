@@ -264,6 +264,14 @@ fn short_constraints(section: &'static str, owner: &str, table: &dyn TableLike) 
     for other in text_list(table.get("after")) {
         add("order", "after", &other, vec![("first", text(&other)), ("then", text(owner))]);
     }
+    for other in text_list(table.get("wait-for")) {
+        add(
+            "order",
+            "wait-for",
+            &other,
+            vec![("first", text(&other)), ("then", text(owner)), ("kind", text("optional"))],
+        );
+    }
     for other in text_list(table.get("with-promoted")) {
         let options = vec![("dependent", text(owner)), ("primary", text(&other)), ("primary-role", text("promoted"))];
         add("colocation", "with-promoted", &other, options);

@@ -9,7 +9,7 @@ use crate::words::CommandWords;
 use toml_edit::{Item, TableLike, Value};
 
 /// Short forms of constraints that name another resource.
-const SHORT_RELATIONS: [&str; 3] = ["with", "after", "with-promoted"];
+const SHORT_RELATIONS: [&str; 4] = ["with", "after", "wait-for", "with-promoted"];
 
 impl Editor {
     /// Deletes a resource, group, clone or tag, and everything that requires it: its clone, its constraints,

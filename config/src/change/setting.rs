@@ -167,8 +167,10 @@ pub(super) fn service(of: &AgentRef) -> Fields {
             fields.set_table("env", env);
         }
         AgentRef::Service(Service::Container(container)) => {
-            let Container { engine, image, run, ports, mounts, env, check, options, address, agent, is_replicated: _ } =
+            let Container { engine, image, run, args, ports, mounts, env, env_files, check, options, .. } =
                 &**container;
+            let Container { network, aliases, address, agent, .. } = &**container;
+            fields.set_some("network", network.as_ref());
             fields.set("engine", engine.as_str());
             fields.set("image", image);
             fields.set_some("address", address.as_ref());
@@ -178,7 +180,8 @@ pub(super) fn service(of: &AgentRef) -> Fields {
             );
             fields.set_some("run", run.as_ref());
             fields.set_some("check", check.as_ref());
-            for (name, texts) in [("ports", ports), ("mounts", mounts), ("engine-options", options)] {
+            let lists = [("args", args), ("ports", ports), ("mounts", mounts), ("env-files", env_files)];
+            for (name, texts) in lists.into_iter().chain([("aliases", aliases), ("engine-options", options)]) {
                 fields.set_some(name, Some(join_items(texts, " ")).filter(|text| !text.is_empty()));
             }
             fields.set_table("env", env);

@@ -215,7 +215,7 @@ const REPLICAS: [Opt; 4] = [
         ValueKind::Integer { min: 1, max: 1_000 },
         OptionDefault::Unset("a single container"),
         "Number of containers of `image`, or of instances of `postgresql`. They are the instances of the clone `NAME-replicas`. In `mounts`, `env`, `run`, \
-         `check` and `engine-options`, `{replica}` stands for the number of the replica, from 0. Of a range of ports, \
+         `args`, `check` and `engine-options`, `{replica}` stands for the number of the replica, from 0. Of a range of ports, \
          `\"8080-8089:80\"`, each replica has one.",
     )
     .also_tried(&["clone-max"]),
@@ -281,7 +281,7 @@ pub(crate) static SET: Section = Section {
     later: &[],
 };
 
-const SHORT_FORMS: [Opt; 5] = [
+const SHORT_FORMS: [Opt; 6] = [
     Opt::new(
         "prefer",
         ValueKind::Scores,
@@ -300,6 +300,14 @@ const SHORT_FORMS: [Opt; 5] = [
         OptionDefault::Unset("none"),
         "Resources or groups that start before this resource and stop after it. Short for `[[order]]`.",
     ),
+    Opt::new(
+        "wait-for",
+        ValueKind::Names(ReferenceKind::Resource),
+        OptionDefault::Unset("none"),
+        "Resources or groups that start before this resource if both are about to start. It keeps running when they \
+         restart. Short for `[[order]]` with the kind `\"optional\"`.",
+    )
+    .also_tried(&["depends_on", "depends-on"]),
     Opt::new(
         "with",
         ValueKind::Names(ReferenceKind::Resource),
@@ -366,7 +374,7 @@ const PROGRAM: [Opt; 3] = [
         OptionDefault::Unset("none; with `image`, the command of the image"),
         "Command line, run by `/bin/sh -c`, of a program that stays in the foreground while the service is up. All \
          processes that it starts end with it. `paceline logs` shows its output. With `image`, it runs inside the \
-         container.",
+         container: the entry point gets the arguments `/bin/sh -c LINE`.",
     )
     .also_tried(&["command", "exec", "program"]),
     Opt::new(
@@ -377,20 +385,40 @@ const PROGRAM: [Opt; 3] = [
     ),
     Opt::new(
         "env",
-        ValueKind::Values,
+        ValueKind::Variables,
         OptionDefault::Unset("none"),
-        "Environment variables of `run` or the container, `{ MODE = \"live\" }`.",
+        "Environment variables of `run` or the container, `{ MODE = \"live\" }`. Those of a container can have \
+         secrets within their values.",
     )
     .also_tried(&["environment"]),
 ];
 
-const CONTAINER: [Opt; 5] = [
+const CONTAINER: [Opt; 10] = [
     Opt::new(
         "image",
         ValueKind::Text,
         OptionDefault::Unset("none"),
-        "Container image, `\"localhost/shop:3\"`. It must already be on each node, since the cluster does not pull \
-         images.",
+        "Container image, `\"localhost/shop:3\"`. `paceline apply` pulls it on the nodes that lack it. A start never \
+         does.",
+    ),
+    Opt::new(
+        "args",
+        ValueKind::Words,
+        OptionDefault::Unset("the command of the image"),
+        "Arguments for the entry point of the image, `[\"--port\", \"80\"]`. No shell reads them.",
+    ),
+    Opt::new(
+        "env-files",
+        ValueKind::Texts { max: 64 },
+        OptionDefault::Unset("none"),
+        "Files on each node with lines `NAME=VALUE`, without quotes. A start reads them. `env` takes precedence.",
+    )
+    .also_tried(&["env_file"]),
+    Opt::new(
+        "aliases",
+        ValueKind::Texts { max: 64 },
+        OptionDefault::Unset("none"),
+        "Further names under which the other containers of its group find this one.",
     ),
     Opt::new(
         "ports",
@@ -402,9 +430,22 @@ const CONTAINER: [Opt; 5] = [
         "mounts",
         ValueKind::Texts { max: 64 },
         OptionDefault::Unset("none"),
-        "Directories that are mounted, `[\"/srv/shop:/data\"]`, in the syntax of `--volume`.",
+        "Directories or volumes that are mounted, `[\"/srv/shop:/data\"]`, in the syntax of `--volume`. Their \
+         [data must move with the container](services/containers.md#data). A secret as the source becomes a file.",
     )
     .also_tried(&["volumes"]),
+    Opt::new(
+        "shared-mounts",
+        ValueKind::Texts { max: 64 },
+        OptionDefault::Unset("none"),
+        "Directories in `mounts`, or above them, that have the same data on all nodes, such as those on NFS.",
+    ),
+    Opt::new(
+        "disposable-mounts",
+        ValueKind::Texts { max: 64 },
+        OptionDefault::Unset("none"),
+        "Sources in `mounts`, or directories above them, that may be empty or old after a move, such as a cache.",
+    ),
     Opt::new(
         "engine",
         ValueKind::Choice(&["podman", "docker"]),
@@ -413,7 +454,7 @@ const CONTAINER: [Opt; 5] = [
     ),
     Opt::new(
         "engine-options",
-        ValueKind::Texts { max: 64 },
+        ValueKind::Texts { max: 256 },
         OptionDefault::Unset("none"),
         "Further options of `podman run` or `docker run`, one per entry: `[\"--network=host\"]`. `--restart` is \
          rejected, since the engine would restart the container without the cluster.",
@@ -450,7 +491,7 @@ pub(crate) static RESOURCE: Section = Section {
             "Command line that checks the service. Exit code 0 means running, 75 running but not healthy, 126 and 127 \
              an error, any other code not running. Optional with `run` and `image`: the service has started when this command succeeds, within the \
              start timeout. Without it, the service is healthy while its process runs. With `image`, the command runs \
-             inside the container. Instead of a command line, it can be a URL: `http://localhost:8080/health`, \
+             inside the container, without a shell if it is a JSON list, and replaces the engine's health check. Instead of a command line, it can be a URL: `http://localhost:8080/health`, \
              `https://...` or `tcp://localhost:5432`.",
         )
         .also_tried(&["status"]),
@@ -462,6 +503,11 @@ pub(crate) static RESOURCE: Section = Section {
         CONTAINER[2],
         CONTAINER[3],
         CONTAINER[4],
+        CONTAINER[5],
+        CONTAINER[6],
+        CONTAINER[7],
+        CONTAINER[8],
+        CONTAINER[9],
         REPLICAS[0],
         REPLICAS[1],
         REPLICAS[2],
@@ -501,6 +547,7 @@ pub(crate) static RESOURCE: Section = Section {
         SHORT_FORMS[2],
         SHORT_FORMS[3],
         SHORT_FORMS[4],
+        SHORT_FORMS[5],
     ],
     shared: META,
     later: &[
@@ -536,6 +583,7 @@ pub(crate) static CLONE: Section = Section {
         SHORT_FORMS[2],
         SHORT_FORMS[3],
         SHORT_FORMS[4],
+        SHORT_FORMS[5],
         INSTANCES[0],
         INSTANCES[1],
         INSTANCES[2],
@@ -635,7 +683,8 @@ pub(crate) static OPERATION: Section = Section {
 
 pub(crate) static GROUP: Section = Section {
     header: "[groups.NAME]",
-    meaning: "Resources that run together on one node. They start in the order listed and stop in reverse. Options \
+    meaning: "Resources that run together on one node. They start in the order listed and stop in reverse; with \
+              `meta.ordered = false`, only by their own orders. Their containers share a network. Options \
               that are set here apply to all members; others can be set by each member. Meta attributes are also \
               allowed.",
     options: &[
@@ -653,7 +702,11 @@ pub(crate) static GROUP: Section = Section {
         SHORT_FORMS[2],
         SHORT_FORMS[3],
         SHORT_FORMS[4],
+        SHORT_FORMS[5],
     ],
     shared: META,
-    later: &[("clone", "option to clone a group in its own table: add [clones.NAME] with resource = \"...\"")],
+    later: &[
+        ("clone", "option to clone a group in its own table: add [clones.NAME] with resource = \"...\""),
+        ("ordered", "such option for groups: write meta.ordered = false"),
+    ],
 };

@@ -1,10 +1,8 @@
 //! Parser of the agent of a resource: `agent`, the lines `start`, `stop` and `check`, `run`, or `image`.
 
 use super::fields::Fields;
-use super::value::Located;
-use crate::agent::{
-    AgentRef, CommandLines, Container, Engine, OWN_AGENTS, OWN_PROVIDER, Program, Service, ServiceAddress,
-};
+use super::value::{Located, require_whole_secrets};
+use crate::agent::{AgentRef, CommandLines, OWN_AGENTS, OWN_PROVIDER, Program, Service, ServiceAddress};
 use crate::nearest::nearest_name;
 use crate::option::{GROUP, SET, TEMPLATE};
 use crate::report::Report;
@@ -17,11 +15,16 @@ use std::net::{IpAddr, Ipv4Addr};
 const COMMAND_LINES: [&str; 3] = ["start", "stop", "check"];
 
 /// Options that are valid only together with one of the options listed for them.
-const DEPENDENT_OPTIONS: [(&str, &[&str]); 13] = [
+const DEPENDENT_OPTIONS: [(&str, &[&str]); 18] = [
     ("user", &["run"]),
     ("env", &["run", "image"]),
     ("ports", &["image"]),
+    ("args", &["image"]),
+    ("env-files", &["image"]),
+    ("aliases", &["image"]),
     ("mounts", &["image"]),
+    ("shared-mounts", &["image"]),
+    ("disposable-mounts", &["image"]),
     ("engine", &["image"]),
     ("engine-options", &["image"]),
     ("address", &["image"]),
@@ -33,15 +36,6 @@ const DEPENDENT_OPTIONS: [(&str, &[&str]); 13] = [
     ("spread", &["replicas"]),
 ];
 
-/// Options of `podman run` and `docker run` that the cluster sets itself, with the reason.
-const ENGINE_OPTIONS: [(&str, &str); 5] = [
-    ("--restart", "the engine would restart the container, even on nodes where the cluster stopped it"),
-    ("--name", "the cluster sets the name of the container"),
-    ("--rm", "the cluster reads the exit code of the container before removing it"),
-    ("--replace", "the cluster removes old containers"),
-    ("--pull", "the start would wait for a registry; pull the image on each node in advance"),
-];
-
 /// Returns the agent of a resource, or a placeholder after an error, so that the checks can continue. The resource's
 /// own definition takes precedence over its template.
 pub(super) fn read(id: &str, fields: &Fields<'_>, file: &Fields<'_>, report: &mut Report<'_>) -> AgentRef {
@@ -49,10 +43,10 @@ pub(super) fn read(id: &str, fields: &Fields<'_>, file: &Fields<'_>, report: &mu
     check_dependent(fields, report);
     check_url(fields, report);
     if fields.has("image") {
-        return AgentRef::Service(Service::Container(Box::new(read_container(fields, report))));
+        return AgentRef::Service(Service::Container(Box::new(super::container::read(fields, report))));
     }
     if fields.has("run") {
-        return AgentRef::Service(Service::Program(read_program(fields)));
+        return AgentRef::Service(Service::Program(read_program(fields, report)));
     }
     let lines: Vec<&str> = COMMAND_LINES.into_iter().filter(|line| fields.has(line)).collect();
     let template = find_template(fields, file, report);
@@ -131,10 +125,6 @@ fn read_params<'a>(fields: &Fields<'a>, report: &mut Report<'_>) -> Vec<(Located
     sets.into_iter().flat_map(|(_, values)| values).collect()
 }
 
-fn texts(fields: &Fields<'_>, name: &str) -> Vec<String> {
-    fields.texts(name).iter().map(|text| text.value.to_owned()).collect()
-}
-
 /// Reports options that cannot be combined with `run` or `image`.
 fn check_exclusive(fields: &Fields<'_>, report: &mut Report<'_>) {
     let Some(way) = ["image", "run"].into_iter().find(|way| fields.has(way)) else { return };
@@ -177,7 +167,8 @@ fn check_url(fields: &Fields<'_>, report: &mut Report<'_>) {
     report.error(fields.span_of("check"), format!("cannot use the URL in `check`: {why}"), Some(hint.to_owned()));
 }
 
-fn read_program(fields: &Fields<'_>) -> Program {
+fn read_program(fields: &Fields<'_>, report: &mut Report<'_>) -> Program {
+    require_whole_secrets(fields.pairs("env"), report);
     Program {
         run: fields.string("run").unwrap_or_default(),
         user: fields.string("user"),
@@ -186,49 +177,11 @@ fn read_program(fields: &Fields<'_>) -> Program {
     }
 }
 
-fn read_container(fields: &Fields<'_>, report: &mut Report<'_>) -> Container {
-    for option in fields.texts("engine-options") {
-        let name = option.value.split(['=', ' ']).next().unwrap_or_default();
-        if let Some((name, why)) = ENGINE_OPTIONS.iter().find(|(own, _)| *own == name) {
-            report.error(option.span.clone(), format!("`{name}` cannot be used here: {why}"), None);
-        }
-    }
-    for (name, value) in fields.pairs("env") {
-        if crate::secrets_named([&value.value]).next().is_some() && !crate::is_secret_file(name.value, &value.value) {
-            let message = format!("the container engine writes the secret in `{}` to its disk", name.value);
-            let hint = format!("if the service can read it from a file, name the variable `{}_FILE`", name.value);
-            report.warning(name.span.clone(), message, Some(hint));
-        }
-    }
-    let address = fields.text("address").map(|text| {
-        let ip = (Located::new("ip", text.span.clone()), Located::new(text.value.to_owned(), text.span));
-        read_address(fields, &[ip], report)
-    });
-    let agent = fields.text("agent").filter(|text| text.value.starts_with("ocf:"));
-    let agent = agent.and_then(|text| match parse_agent(&text, report) {
-        AgentRef::Ocf { provider, kind } => Some((provider, kind)),
-        _ => None,
-    });
-    Container {
-        address,
-        agent,
-        is_replicated: fields.has("replicas"),
-        engine: if fields.choice("engine") == "docker" { Engine::Docker } else { Engine::Podman },
-        image: fields.string("image").unwrap_or_default(),
-        run: fields.string("run"),
-        ports: texts(fields, "ports"),
-        mounts: texts(fields, "mounts"),
-        env: super::to_map(fields.pairs("env")),
-        check: fields.string("check"),
-        options: texts(fields, "engine-options"),
-    }
-}
-
 /// Parameters of an address, named as in `IPaddr2`.
 const ADDRESS_PARAMETERS: [&str; 3] = ["ip", "cidr_netmask", "nic"];
 
 /// Reads the address of the resource `fields` from its parameters. The first value of a name counts.
-fn read_address(
+pub(super) fn read_address(
     fields: &Fields<'_>,
     params: &[(Located<&str>, Located<String>)],
     report: &mut Report<'_>,
@@ -294,7 +247,7 @@ fn is_plain(part: &str) -> bool {
 
 /// Returns the agent with this name, or a placeholder after an error. Agents that only the scheduler supports are
 /// reported as unsupported.
-fn parse_agent(text: &Located<&str>, report: &mut Report<'_>) -> AgentRef {
+pub(super) fn parse_agent(text: &Located<&str>, report: &mut Report<'_>) -> AgentRef {
     let parts: Vec<&str> = text.value.splitn(4, ':').collect();
     let (message, hint) = match parts.as_slice() {
         [name] if OWN_AGENTS.contains(name) => return AgentRef::new("ocf", Some(OWN_PROVIDER), name),

@@ -94,12 +94,17 @@ impl Drafts {
                 self.colocations.push((other.span.clone(), colocation));
             }
         }
-        for (word, first_action) in [("after", OrderAction::Start), ("with-promoted", OrderAction::Promote)] {
+        for (word, first_action, kind) in [
+            ("after", OrderAction::Start, OrderKind::Mandatory),
+            ("wait-for", OrderAction::Start, OrderKind::Optional),
+            ("with-promoted", OrderAction::Promote, OrderKind::Mandatory),
+        ] {
             for other in fields.texts(word) {
                 let order = OrderConstraint {
                     id: origin_id(word, other, report),
                     first: other.value.to_owned(),
                     first_action,
+                    kind,
                     then: of.to_owned(),
                     ..OrderConstraint::default()
                 };

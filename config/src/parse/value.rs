@@ -58,6 +58,17 @@ fn type_name(value: &DeValue<'_>) -> &'static str {
     }
 }
 
+/// Reports references to secrets within longer values. Only containers get these filled in.
+pub(super) fn require_whole_secrets(pairs: &[(Located<&str>, Located<String>)], report: &mut Report<'_>) {
+    for (name, text) in pairs {
+        if !SecretSource::is_reference(&text.value) && !SecretSource::find_all(&text.value).is_empty() {
+            let message = format!("there is a secret reference inside `{}`: it must be the whole value", name.value);
+            let hint = "store the whole value as a secret; only `env` of a container can have it as a part";
+            report.error(text.span.clone(), message, Some(hint.to_owned()));
+        }
+    }
+}
+
 /// Reader for the values of one option, which is named in error messages.
 pub(super) struct ValueReader<'r, 't> {
     pub(super) report: &'r mut Report<'t>,
@@ -90,7 +101,11 @@ impl ValueReader<'_, '_> {
                 _ => self.texts(value).map(ParsedValue::Texts),
             },
             ValueKind::Texts { max } => self.limited_texts(value, max).map(ParsedValue::Texts),
-            ValueKind::Values => self.pairs(value).map(ParsedValue::Pairs),
+            ValueKind::Values => {
+                self.pairs(value).inspect(|it| require_whole_secrets(it, self.report)).map(ParsedValue::Pairs)
+            }
+            ValueKind::Variables => self.pairs(value).map(ParsedValue::Pairs),
+            ValueKind::Words => self.list(value, Self::word).map(ParsedValue::Texts),
             ValueKind::Scores => self.scores(value).map(ParsedValue::Scores),
             ValueKind::Lists => self.lists(value).map(ParsedValue::Lists),
             ValueKind::Levels => self.levels(value).map(ParsedValue::Levels),
@@ -130,9 +145,16 @@ impl ValueReader<'_, '_> {
 
     /// Returns a string that is not empty and contains no zero byte. Reports an error for any other value.
     fn text<'a>(&mut self, value: &'a Spanned<DeValue<'a>>) -> Option<&'a str> {
+        match self.word(value)? {
+            "" => self.report_invalid(value.span(), "is empty", None),
+            text => Some(text),
+        }
+    }
+
+    /// Reads a text that may be empty.
+    fn word<'a>(&mut self, value: &'a Spanned<DeValue<'a>>) -> Option<&'a str> {
         let span = value.span();
         match value.get_ref().as_str() {
-            Some("") => self.report_invalid(span, "is empty", None),
             Some(text) if text.contains('\0') => self.report_invalid(span, "contains a zero byte", None),
             Some(text) => Some(text),
             None => self.wrong_type(value.get_ref(), span, "a text in quotes", None),
@@ -197,6 +219,14 @@ impl ValueReader<'_, '_> {
     }
 
     fn texts<'a>(&mut self, value: &'a Spanned<DeValue<'a>>) -> Option<Vec<Located<&'a str>>> {
+        self.list(value, Self::text)
+    }
+
+    fn list<'a>(
+        &mut self,
+        value: &'a Spanned<DeValue<'a>>,
+        read: fn(&mut Self, &'a Spanned<DeValue<'a>>) -> Option<&'a str>,
+    ) -> Option<Vec<Located<&'a str>>> {
         let DeValue::Array(items) = value.get_ref() else {
             let hint = value.get_ref().as_str().map(|text| format!("write [\"{}\"]", text.escape_debug()));
             return self.wrong_type(value.get_ref(), value.span(), "a list of texts", hint);
@@ -204,7 +234,7 @@ impl ValueReader<'_, '_> {
         let mut texts = Vec::new();
         for item in items.iter() {
             // Invalid items are reported, and the others are used.
-            if let Some(text) = self.text(item) {
+            if let Some(text) = read(self, item) {
                 texts.push(Located::new(text, item.span()));
             }
         }
@@ -244,13 +274,8 @@ impl ValueReader<'_, '_> {
                 self.report_invalid(span, &format!("has a zero byte in `{name}`"), None)
             }
             DeValue::String(text) => {
-                if let Some(Err(error)) = SecretSource::parse(text) {
+                if let Some(error) = SecretSource::find_all(text).into_iter().find_map(|(_, source)| source.err()) {
                     return self.report_invalid(span, &format!("has `{name} = {text:?}`: {error}"), None);
-                }
-                if SecretSource::contains_reference(text) {
-                    let why = format!("has a secret reference inside `{name}`: it must be the whole value");
-                    let hint = "take the whole value from a command: \"${command:echo Bearer $(cat /etc/token)}\"";
-                    return self.report_invalid(span, &why, Some(hint.to_owned()));
                 }
                 Some(text.clone().into_owned())
             }

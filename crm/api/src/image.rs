@@ -1,7 +1,7 @@
 //! Container images of the nodes. Each node pulls its own, so one name can have different contents.
 
 use crate::join_names;
-use config::{AgentRef, Engine, NodeId, Service};
+use config::{AgentRef, Engine, NodeId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,13 +30,39 @@ pub struct FoundImage {
     pub is_replaced: bool,
 }
 
+/// Request to describe an image on one node, or to pull it there.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct ImageQuery {
+    /// Engine that stores the image.
+    pub engine: Engine,
+    /// Name in the cluster file.
+    pub name: String,
+    /// `true` to pull the image if it is missing. The pull continues after the reply.
+    pub pull: bool,
+    /// Content to pull, `sha256:...`; `None` for that which the name has in its registry.
+    pub digest: Option<String>,
+}
+
+/// Reply to an [`ImageQuery`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ImageState {
+    /// The node lacks the image.
+    Missing,
+    /// The node is pulling it. Repeat the query.
+    Pulling,
+    /// The node has it.
+    Present {
+        /// Digest in its registry; `None` if it is not known.
+        digest: Option<String>,
+        /// Directories in which the image expects volumes.
+        volumes: Vec<String>,
+    },
+}
+
 /// Returns the images that these agents need.
 pub fn image_names<'a>(agents: impl IntoIterator<Item = &'a AgentRef>) -> ImageNames {
-    let name = |agent: &AgentRef| match agent {
-        AgentRef::Service(Service::Container(container)) => Some((container.image.clone(), container.engine)),
-        _ => None,
-    };
-    agents.into_iter().filter_map(name).collect()
+    agents.into_iter().filter_map(AgentRef::container).map(|it| (it.image.clone(), it.engine)).collect()
 }
 
 /// Returns the name of an agent's image, if a host has reported that it lacks it.

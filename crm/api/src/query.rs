@@ -1,9 +1,10 @@
-//! Queries for what only one node has: its logs, its records of operators, and its decisions as DC.
+//! Queries for what only one node has: its logs, images, records of operators, and its decisions as DC.
 //!
 //! Replies pass the ring, so each is one small page, and the client must request the next one.
 
 use crate::audit::AuditRecord;
 use crate::control::Right;
+use crate::image::{ImageQuery, ImageState};
 use crate::incident::missed::{Absence, IncidentReply};
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
@@ -39,6 +40,8 @@ pub enum Query {
         /// `true` to keep the passwords of the cluster file, which requires the role admin.
         with_secrets: bool,
     },
+    /// State of a container image.
+    Image(ImageQuery),
     /// Incidents in the periods that a member has missed. Not for clients.
     #[schemars(skip)]
     Incidents(Vec<Absence>),
@@ -48,7 +51,7 @@ impl Query {
     pub(crate) fn required_right(&self) -> Right {
         match self {
             Query::Log(_) => Right::Logs,
-            Query::DecisionInput { with_secrets: true, .. } => Right::Configure,
+            Query::DecisionInput { with_secrets: true, .. } | Query::Image(_) => Right::Configure,
             Query::Audit(_) | Query::Decisions(_) | Query::DecisionInput { .. } | Query::Incidents(_) => Right::Read,
         }
     }
@@ -97,6 +100,8 @@ pub enum QueryReply {
     Decisions(Vec<Decision>),
     /// Base64 of a part of the scheduler's input, which is JSON compressed with gzip. Empty after the last part.
     DecisionInput(String),
+    /// State of a container image.
+    Image(ImageState),
     /// Incidents for a member.
     #[schemars(skip)]
     Incidents(IncidentReply),

@@ -6,6 +6,7 @@ use crate::failure::{Exit, Failure};
 use crate::report::{AUDIT_FILE, DECISIONS_FILE, decision_file};
 use api::audit::{AuditRecord, merge_records};
 use api::control::{ControlRequest, ControlResponse};
+use api::image::{ImageQuery, ImageState};
 use api::query::{
     Decision, DecisionId, LogEntry, LogPage, LogQuery, PAGE_BYTES, Period, QUERY_TIMEOUT, Query, QueryReply,
     encoded_size,
@@ -117,6 +118,11 @@ impl Client {
             }
             other => Err(Failure::unexpected(&other)),
         }
+    }
+
+    /// Returns the state of a container image on a node.
+    pub fn query_image(&mut self, node: &NodeId, query: &ImageQuery) -> Result<ImageState, Failure> {
+        self.query(node, Query::Image(query.clone()), |it| if let QueryReply::Image(it) = it { Some(it) } else { None })
     }
 
     /// Returns one page of a log.

@@ -72,6 +72,15 @@ impl Secrets {
         Ok(secrets)
     }
 
+    /// Replaces the references within a value. It must be from the cluster file: others could name any file.
+    pub(crate) async fn resolve_parts(value: &str, end: Instant) -> Result<String, String> {
+        let mut filled = value.to_owned();
+        for (place, source) in SecretSource::find_all(value).into_iter().rev() {
+            filled.replace_range(place, &read_secret(&source.map_err(|error| error.to_string())?, end).await?);
+        }
+        Ok(filled)
+    }
+
     /// Returns the secrets that the services of a log have or had, as they were last read. Others must not be masked,
     /// because a mask confirms a guess. Returns `None` if a secret is unknown and cannot be read by `end`.
     pub(crate) async fn last_used(log: &LogSource, end: Instant) -> Option<Vec<String>> {

@@ -8,6 +8,8 @@ mod address;
 pub(crate) mod cgroup;
 mod container;
 mod container_agent;
+mod container_health;
+mod container_network;
 mod container_parts;
 mod container_scope;
 mod container_secret;
@@ -26,7 +28,7 @@ mod systemctl;
 mod unit;
 
 pub(crate) use container::container_name;
-pub use container::{image_command, program_directories};
+pub use container::{image_command, lacks_image, program_directories};
 pub use docker_wrapper::docker_wrapper;
 pub use escaped::EscapedProcesses;
 pub use exits::ExitWatcher;
@@ -111,6 +113,8 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
             watched: Mutex::default(),
             ends: Mutex::default(),
             output_writers: Mutex::default(),
+            health_checks: Mutex::default(),
+            network_turn: tokio::sync::Mutex::default(),
         };
         Services { shared: Arc::new(shared), done, under_way: Arc::default() }
     }
@@ -190,6 +194,10 @@ struct SharedState {
     ends: Mutex<BTreeMap<ResourceId, program::ProgramExit>>,
     /// Processes that store the output of services on a host without a journal.
     output_writers: Mutex<BTreeMap<ResourceId, ProcessIdentity>>,
+    /// Health checks of the containers, as their engines have last reported them.
+    health_checks: Mutex<BTreeMap<ResourceId, container_health::HealthCheck>>,
+    /// Held while the network of containers is created.
+    network_turn: tokio::sync::Mutex<()>,
 }
 
 impl SharedState {

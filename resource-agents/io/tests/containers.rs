@@ -241,6 +241,10 @@ async fn what_cannot_run_says_why(world: &World) {
         assert_eq!(outcome, Outcome::NotInstalled, "{why}");
         assert!(why.contains("localhost/nowhere:1 is not on this node"), "{why}");
     }
+    let unmounted =
+        Service::Container(Box::new(Container { mounts: vec!["/nowhere:/data".to_owned()], ..world.container() }));
+    let (_, why) = node.ask(&unmounted, ServiceAction::Start).await;
+    assert!(why.contains("/nowhere: it does not exist"), "{why}");
     let brief = Service::Container(Box::new(Container { run: Some("exit 126".to_owned()), ..world.container() }));
     let (outcome, why) = node.ask(&brief, ServiceAction::Start).await;
     assert_eq!(outcome, Outcome::Error, "{why}");

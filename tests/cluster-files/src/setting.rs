@@ -69,7 +69,7 @@ pub(crate) const PROPERTIES: [DrawnOption; 23] = [
 pub(crate) const CONTAINER: [DrawnOption; 4] = [
     option("engine", "", &["\"podman\"", "\"docker\""]),
     option("engine-options", "", &["[\"--network=host\"]"]),
-    option("mounts", "", &["[\"/srv:/data\"]"]),
+    option("mounts", "", &["[\"/etc/shop:/settings:ro\"]"]),
     option("ports", "", &["[\"8080:80\"]"]),
 ];
 

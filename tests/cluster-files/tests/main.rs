@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 /// Options that the generator never writes, with the reason. `*` stands for all options of a table.
-const NEVER_WRITTEN: [(&str, &str, &str); 27] = [
+const NEVER_WRITTEN: [(&str, &str, &str); 35] = [
     ("[cluster]", "*", ENVIRONMENT),
     ("[quorum]", "*", ENVIRONMENT),
     ("[quorum.arbiter]", "*", ENVIRONMENT),
@@ -22,6 +22,14 @@ const NEVER_WRITTEN: [(&str, &str, &str); 27] = [
     ("[resources.NAME]", "max-unavailable", IMAGE),
     ("[resources.NAME]", "on-roll-out-failure", IMAGE),
     ("[resources.NAME]", "spread", IMAGE),
+    ("[resources.NAME]", "args", IMAGE),
+    ("[resources.NAME]", "env-files", IMAGE),
+    ("[resources.NAME]", "aliases", IMAGE),
+    ("[resources.NAME]", "shared-mounts", IMAGE),
+    ("[resources.NAME]", "disposable-mounts", IMAGE),
+    ("[resources.NAME]", "wait-for", OPTIONAL),
+    ("[groups.NAME]", "wait-for", OPTIONAL),
+    ("[clones.NAME]", "wait-for", OPTIONAL),
     ("[resources.NAME]", "settings", "it needs PostgreSQL"),
     ("[resources.NAME]", "hba", "it needs PostgreSQL"),
     (
@@ -43,6 +51,7 @@ const NEVER_WRITTEN: [(&str, &str, &str); 27] = [
 /// Reasons that apply to several options.
 const ENVIRONMENT: &str = "the environment sets it, and other simulated worlds vary it";
 const FOR_AGENTS: &str = "only agents read these values";
+const OPTIONAL: &str = "the laws require nothing of an optional order";
 const IMAGE: &str = "needs a container engine and an image";
 const OF_CLONES: &str = "it is drawn for clones: for other resources, only clients wait for it";
 const SCORES: &str = "the generator writes scores as numbers";

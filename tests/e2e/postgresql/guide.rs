@@ -10,12 +10,12 @@ use std::time::Instant;
 const GUIDE: &str = include_str!("../../../docs/postgresql.md");
 
 /// Runs the commands from one heading to another, with the files there.
-fn run_sections(page: &mut PageHosts, first: &str, end: &str) -> Result<(), String> {
+pub fn run_sections(page: &mut PageHosts, first: &str, end: &str) -> Result<(), String> {
     let text = GUIDE.split_once(first).and_then(|(_, rest)| rest.split_once(end)).ok_or("a heading is missing")?.0;
     run_text(page, text)
 }
 
-fn run_text(page: &mut PageHosts, text: &str) -> Result<(), String> {
+pub fn run_text(page: &mut PageHosts, text: &str) -> Result<(), String> {
     for (name, text) in read_files(text) {
         std::fs::write(page.file("alpha", name)?, page.adapt(text)).map_err(|error| error.to_string())?;
     }

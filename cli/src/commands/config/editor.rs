@@ -1,9 +1,10 @@
 //! `paceline config edit`. The draft is deleted only if it is unchanged, or after the cluster has stored it.
 
-use super::{create_file, request_draft};
+use super::request_draft;
 use crate::cluster_file::ClusterFile;
 use crate::commands::Context;
 use crate::commands::apply::{ApplyOptions, apply_file};
+use crate::commands::new_file::create_file;
 use crate::commands::new_file::create_private_dir;
 use crate::commands::question::wants_to;
 use crate::draft;

@@ -26,7 +26,9 @@ impl Secrets {
         for agent in config.resources.values() {
             let (env, lines) = match agent {
                 AgentRef::Service(Service::Program(it)) => (it.env.clone(), vec![Some(&it.run), it.check.as_ref()]),
-                AgentRef::Service(Service::Container(it)) => (it.env.clone(), vec![it.run.as_ref(), it.check.as_ref()]),
+                AgentRef::Service(Service::Container(it)) => {
+                    (it.env.clone(), it.args.iter().map(Some).chain([it.run.as_ref(), it.check.as_ref()]).collect())
+                }
                 AgentRef::Command(it) => (BTreeMap::new(), vec![Some(&it.start), Some(&it.stop), Some(&it.check)]),
                 _ => continue,
             };

@@ -1,8 +1,8 @@
 //! Primitives, templates, groups and clones for the scheduler.
 
-use super::super::agent;
 use super::super::fields::Fields;
 use super::super::value::{Located, ParsedValue};
+use super::super::{agent, container};
 use super::{replicas, values};
 use crate::agent::AgentRef;
 use crate::meta::MetaAttributes;
@@ -43,6 +43,7 @@ pub(super) fn read(
     for (name, table) in file.named_tables("resources") {
         let fields = Fields::read(&RESOURCE, name.value, name.span.clone(), table, report);
         let resource = read_primitive(name.value, &fields, file, &RESOURCE, spots, report);
+        container::record_data(name.value, &fields, spots, report);
         if fields.has("replicas") && fields.has("image") {
             let clone = replicas::replicated(resource, replicas::read(&fields, report));
             let id = clone.id.clone();

@@ -2,8 +2,8 @@
 
 use crate::{Cib, Cluster};
 use config::pacemaker_value::parse_score;
-use config::written::{Resource, certainly_applies};
-use config::{Location, LocationPreference, NodeId, OnFail, OperationName, OperationOptions, ResourceId, Score};
+use config::written::Resource;
+use config::{NodeId, OnFail, OperationName, OperationOptions, ResourceId, Score};
 use resource_agents::ActionReport;
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -13,14 +13,9 @@ impl Cluster<'_> {
     #[must_use]
     pub fn is_banned(self, resource: &ResourceId, node: &NodeId) -> bool {
         let around = self.definitions.enclosing_chain(resource.base_name());
-        let closed = |location: &Location| match &location.preference {
-            LocationPreference::Node(it) => it.node == node.as_str() && it.score.is_never(),
-            LocationPreference::Rule(_) => false,
-        };
-        let locations = &self.config.written.constraints.locations;
         let bans = &self.overrides.bans;
         let banned = |part: &&Resource| bans.get(part.id.as_str()).is_some_and(|nodes| nodes.contains(node));
-        locations.iter().any(|it| closed(it) && certainly_applies(&it.subject, &around)) || around.iter().any(banned)
+        self.config.bans(&around, node) || around.iter().any(banned)
     }
 
     /// Returns `true` if the cluster file has a primitive, group or clone of this name.

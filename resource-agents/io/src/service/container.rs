@@ -5,18 +5,16 @@ use super::cgroup::is_frozen;
 use super::container_agent::IDLE_COMMAND;
 use super::container_scope::{order_scopes, release_scopes};
 use super::process_identity::ProcessIdentity;
-use super::program::check_verdict;
 use super::record::ServiceRecord;
 use super::{SharedState, Verdict, ok};
 use crate::process::run;
-use crate::program::{Context, resolve_own_program, start_program};
-use config::{Container, Engine, ResourceId};
+use crate::program::{Context, start_program};
+use config::{Container, Engine, Mount, ResourceId};
 use nix::sys::signal::Signal;
-use nix::unistd::Uid;
 use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, reason_of, redact_env};
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
@@ -53,7 +51,7 @@ pub fn image_command(container: &Container) -> String {
 }
 
 /// State of a container as reported by its engine.
-struct ContainerState {
+pub(super) struct ContainerState {
     main: Option<ProcessIdentity>,
     exit_status: i32,
 }
@@ -89,7 +87,7 @@ impl SharedState {
     pub(super) async fn start_container(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
         let resource = &task.resource;
         let name = self.container_name(resource);
-        if self.check_container(task, &Container { check: None, ..container.clone() }).await.0 == Outcome::Ok {
+        if self.find_main(task, container).await.is_ok() {
             return ok();
         }
         // After a power failure or an interrupted start, the name is still in use.
@@ -100,9 +98,15 @@ impl SharedState {
         let mut args = words(&["run", "--detach", "--pull=never", "--restart=no", "--name", &name]);
         args.extend(logs_to_journal(container).then(|| "--log-driver=journald".to_owned()));
         args.extend(container.published_ports().map(|port| format!("--publish={port}")));
-        args.extend(container.mounts.iter().map(|mount| format!("--volume={mount}")));
-        if container.is_replicated {
-            create_directories(&container.mounts);
+        let mounts = container.mounts.iter().filter(|it| Mount::parse(it).secret().is_none());
+        args.extend(mounts.map(|mount| format!("--volume={mount}")));
+        let owned = container.clone();
+        if let Err(why) = Self::run_blocking(move || check_sources(&owned)).await {
+            return (Outcome::Error, why);
+        }
+        match self.prepare_network(container, task.timeout).await {
+            Ok(options) => args.extend(options),
+            Err(verdict) => return verdict,
         }
         if container.agent.is_some() {
             match self.prepare_agent(resource) {
@@ -118,7 +122,9 @@ impl SharedState {
         args.push("--env=PACELINE_NODE".to_owned());
         args.extend(container.options.iter().cloned());
         args.push(container.image.clone());
-        if let Some(run) = container.run.as_deref().or(container.agent.is_some().then_some(IDLE_COMMAND)) {
+        args.extend(container.args.iter().cloned());
+        let is_idle = container.agent.is_some() && container.args.is_empty();
+        if let Some(run) = container.run.as_deref().or(is_idle.then_some(IDLE_COMMAND)) {
             args.extend(words(&["/bin/sh", "-c", run]));
         }
         let finished = self.run_engine(container, &engine_env, args, task.timeout).await;
@@ -226,18 +232,19 @@ impl SharedState {
         (Outcome::Error, format!("cannot kill main process {}; it may hang in the kernel", main.pid))
     }
 
-    pub(super) async fn check_container(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
+    /// Returns the main process of a running container, and watches it.
+    pub(super) async fn find_main(
+        self: &Arc<SharedState>,
+        task: &ServiceTask,
+        container: &Container,
+    ) -> Result<ProcessIdentity, Verdict> {
         let resource = &task.resource;
-        let noted = match self.notes.read(resource) {
-            Ok(note) => note.and_then(|note| note.main),
-            Err(verdict) => return verdict,
-        };
-        let main = match noted {
+        let main = match self.notes.read(resource)?.and_then(|note| note.main) {
             Some(main) if main.is_alive() => main,
             // A query to the engine would take a tenth of a second and is not needed.
-            Some(main) => return (Outcome::NotRunning, format!("main process {} has ended", main.pid)),
-            None => match self.inspect(task, container, task.timeout).await {
-                Ok(Some(ContainerState { main: Some(main), .. })) => {
+            Some(main) => return Err((Outcome::NotRunning, format!("main process {} has ended", main.pid))),
+            None => match self.inspect(task, container, task.timeout).await? {
+                Some(ContainerState { main: Some(main), .. }) => {
                     if let Err(error) = self.notes.write(resource, &ServiceRecord { main: Some(main), group: None }) {
                         tracing::warn!(%error, "cannot record that {resource} is running");
                     }
@@ -245,20 +252,11 @@ impl SharedState {
                     main
                 }
                 // The container has exited, was never started, or is reported as running without a process.
-                Ok(_) => return self.check_image(task, container).await,
-                Err(verdict) => return verdict,
+                _ => return Err(self.check_image(task, container).await),
             },
         };
         self.watch_process(resource, main);
-        if is_frozen(main.pid) {
-            return (Outcome::Error, "the container is paused".to_owned());
-        }
-        let Some(check) = &container.check else { return ok() };
-        if let Some(url) = Invocation::check_url(check, task.timeout) {
-            return check_verdict(task, &run(in_network_of(main, url), &self.options.runner).await, &BTreeMap::new());
-        }
-        let args = ["exec", &self.container_name(resource), "/bin/sh", "-c", check].map(str::to_owned).to_vec();
-        check_verdict(task, &self.run_engine(container, &BTreeMap::new(), args, task.timeout).await, &BTreeMap::new())
+        if is_frozen(main.pid) { Err((Outcome::Error, "the container is paused".to_owned())) } else { Ok(main) }
     }
 
     /// Returns "not running" for a container whose image exists, otherwise the error that prevents its start.
@@ -293,24 +291,25 @@ impl SharedState {
     }
 
     /// Returns the state of the container; `None` if it does not exist.
-    async fn inspect(
+    pub(super) async fn inspect(
         &self,
         task: &ServiceTask,
         container: &Container,
         limit: Duration,
     ) -> Result<Option<ContainerState>, Verdict> {
-        const FORMAT: &str = "--format={{.State.Pid}} {{.State.ExitCode}}";
+        const FORMAT: &str = "--format={{.State.Pid}} {{.State.ExitCode}} {{json .Config.Healthcheck}}";
         let args = ["container", "inspect", FORMAT, &self.container_name(&task.resource)].map(str::to_owned).to_vec();
         let finished = self.run_engine(container, &BTreeMap::new(), args, limit).await;
         if is_absent(&finished) {
             return Ok(None);
         }
-        let words: Vec<&str> = finished.stdout.split_whitespace().collect();
+        let words: Vec<&str> = finished.stdout.splitn(3, ' ').collect();
         match (&finished.exit, words.as_slice()) {
-            (Exit::Code(0), [pid, exit_status]) => {
+            (Exit::Code(0), [pid, exit_status, health_check]) => {
                 let pid = pid.parse::<i32>().ok().filter(|pid| *pid > 0);
                 let (main, exit_status) =
                     (pid.and_then(ProcessIdentity::find), exit_status.parse().unwrap_or_default());
+                self.record_health_check(&task.resource, main, health_check);
                 Ok(Some(ContainerState { main, exit_status }))
             }
             _ => Err(self.engine_error(container, &finished)),
@@ -318,15 +317,14 @@ impl SharedState {
     }
 
     /// Returns the outcome for an error of the engine. Its exit status is ambiguous, so the message is examined.
-    fn engine_error(&self, container: &Container, finished: &InvocationResult) -> Verdict {
+    pub(super) fn engine_error(&self, container: &Container, finished: &InvocationResult) -> Verdict {
         let engine = container.engine.as_str();
         let text = reason_of(&redact_env(&finished.stderr, &container.env));
         let text = text.unwrap_or_else(|| finished.exit.to_string());
-        let low = finished.stderr.to_lowercase();
         if matches!(finished.exit, Exit::NotStarted(StartError::Missing(_))) {
             return (Outcome::NotInstalled, format!("{engine} is not installed on this node"));
         }
-        if low.contains("image not known") || low.contains("no such image") || low.contains("unable to find image") {
+        if lacks_image(finished) {
             let (image, command) = (&container.image, image_command(container));
             let why = format!("the image {image} is not on this node; get it with: {command}");
             return (Outcome::NotInstalled, why);
@@ -335,22 +333,24 @@ impl SharedState {
     }
 }
 
-/// Returns an invocation that runs a program of this node in the network of a container. The container controls the
-/// replies, so root runs it as `nobody`. For other users, the network belongs to the user namespace of the container.
-fn in_network_of(main: ProcessIdentity, inner: Invocation) -> Invocation {
-    let user =
-        if Uid::effective().is_root() { "--setuid=65534 --setgid=65534" } else { "--user --preserve-credentials" };
-    let mut args = Vec::from_iter(format!("--target={} --net {user}", main.pid).split(' ').map(str::to_owned));
-    args.extend([resolve_own_program(&inner).display().to_string()].into_iter().chain(inner.args));
-    Invocation { program: "nsenter".into(), search: program_directories(), args, ..inner }
-}
-
-/// Creates the missing directories of a replica. Their parents must exist: they may be on a disk that is not mounted.
-fn create_directories(mounts: &[String]) {
-    for source in mounts.iter().filter_map(|mount| mount.split(':').next()).filter(|it| it.starts_with('/')) {
-        // The directory may exist. Otherwise the engine reports that it is missing.
-        let _ = fs::create_dir(source);
+/// Checks that a container would not start on an empty directory: docker creates a missing one, and the mount point of
+/// a file system in `/etc/fstab` exists without it. That of a replica is created, but not its parent.
+fn check_sources(container: &Container) -> Result<(), String> {
+    let mount_points = |table: &str| {
+        let text = fs::read_to_string(table).unwrap_or_default();
+        let lines = text.lines().filter(|it| !it.trim_start().starts_with('#'));
+        Vec::from_iter(lines.filter_map(|it| it.split_whitespace().nth(1)).map(PathBuf::from))
+    };
+    let (expected, mounted) = (mount_points("/etc/fstab"), mount_points("/proc/self/mounts"));
+    for path in container.mounts.iter().filter_map(|it| Mount::parse(it).source).filter(|it| it.starts_with('/')) {
+        let is_absent = |it: &&PathBuf| !mounted.contains(&it.canonicalize().unwrap_or(it.to_path_buf()));
+        if let Some(absent) = expected.iter().filter(|it| Path::new(path).starts_with(it)).find(is_absent) {
+            return Err(format!("cannot use {path}: {} from /etc/fstab is not mounted on this node", absent.display()));
+        } else if !(Path::new(path).exists() || container.is_replicated && fs::create_dir(path).is_ok()) {
+            return Err(format!("cannot use {path}: it does not exist on this node"));
+        }
     }
+    Ok(())
 }
 
 /// Returns `true` if processes of the container can outlive its main process.
@@ -377,6 +377,13 @@ fn kill_monitors(name: &str) {
 /// Returns `true` if a process is the monitor process of the container with this name.
 fn is_monitor_of(process: ProcessIdentity, name: &str) -> bool {
     process.executes("conmon") && process.has_own_user() && process.read("cmdline").contains(&format!("\0-n\0{name}\0"))
+}
+
+/// Returns `true` if a command of an engine has failed because its image is missing.
+#[must_use]
+pub fn lacks_image(finished: &InvocationResult) -> bool {
+    let words = finished.stderr.to_lowercase();
+    ["image not known", "no such image", "unable to find image"].iter().any(|it| words.contains(it))
 }
 
 fn is_absent(finished: &InvocationResult) -> bool {

@@ -3,7 +3,7 @@
 
 use super::SharedState;
 use crate::secret::Secrets;
-use config::{Container, ResourceId, SecretSource, is_secret, is_secret_file, secrets_in_line};
+use config::{Container, Mount, ResourceId, SecretSource, is_secret, is_secret_file, secrets_in_line};
 use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder, Permissions};
 use std::io;
@@ -25,8 +25,7 @@ impl SharedState {
         args: &mut Vec<String>,
         limit: Duration,
     ) -> Result<BTreeMap<String, String>, String> {
-        let (mut values, directory) = (container.env.clone(), self.secret_directory(id));
-        Secrets::resolve_env(&mut values, Instant::now() + limit).await?;
+        let (directory, end) = (self.secret_directory(id), Instant::now() + limit);
         let write = |name: &str, text: &str| {
             // The directory protects the file on the host. In the container, the service may run as any user.
             let (file, created) =
@@ -37,16 +36,25 @@ impl SharedState {
                 .map(|()| file.display().to_string())
                 .map_err(|error| format!("cannot write {}: {error}", file.display()))
         };
+        for (at, mount) in container.mounts.iter().map(|it| Mount::parse(it)).enumerate() {
+            let Some(secret) = mount.secret() else { continue };
+            let file = write(&format!("mount-{at}"), &Secrets::resolve_parts(secret, end).await?)?;
+            args.push(format!("--volume={file}:{}:ro,Z", mount.target));
+        }
+        args.extend(container.env_files.iter().map(|file| format!("--env-file={file}")));
         let (mut lines, mut engine_env) = (String::new(), BTreeMap::new());
-        for ((name, written), value) in container.env.iter().zip(values.values()) {
+        for (name, written) in &container.env {
+            let value = Secrets::resolve_parts(written, end).await?;
             if is_secret_file(name, written) {
-                let (file, inside) = (write(name, value)?, format!("/run/secrets/{name}"));
+                let (file, inside) = (write(name, &value)?, format!("/run/secrets/{name}"));
                 args.extend([format!("--volume={file}:{inside}:ro,Z"), format!("--env={name}={inside}")]);
-            } else if !is_secret(name) && !SecretSource::is_reference(written) && secrets_in_line(written).is_empty() {
+            } else if !is_secret(name) && value == *written && secrets_in_line(written).is_empty() {
                 args.push(format!("--env={name}={value}"));
             } else if value.contains(['\n', '\r']) {
                 args.push(format!("--env={name}"));
-                engine_env.insert(name.clone(), written.clone());
+                // The runner reads a whole reference itself, and masks its value.
+                engine_env
+                    .insert(name.clone(), if SecretSource::is_reference(written) { written.clone() } else { value });
             } else {
                 lines += &format!("{name}={value}\n");
             }

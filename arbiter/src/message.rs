@@ -108,6 +108,7 @@ mod tests {
         let nodes: Vec<NodeId> = (0..64).map(|n| NodeId::new(&format!("{n:02}{}", "x".repeat(62))).unwrap()).collect();
         let term = membership::Term { cluster: u64::MAX, epoch: u64::MAX, view: u64::MAX };
         let report = ViewReport {
+            work: (0, 0),
             ring: RingId { number: u64::MAX, representative: nodes[0].clone() },
             members: nodes.iter().cloned().collect(),
             blank: nodes.iter().cloned().collect(),

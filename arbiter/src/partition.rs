@@ -58,8 +58,8 @@ impl Partition {
     }
 
     /// Returns the sort key; the partition with the greatest one is preferred. It compares votes, successful heuristics
-    /// of the best node, number of nodes from `holders`, tie-breaker, and lowest node.
-    pub(crate) fn rank(&self, holders: Option<&BTreeSet<NodeId>>) -> (u32, u8, usize, bool, Reverse<&NodeId>) {
+    /// of the best node, running services, number of nodes from `holders`, tie-breaker, and lowest node.
+    pub(crate) fn rank(&self, holders: Option<&BTreeSet<NodeId>>) -> impl Ord + use<'_> {
         let passed = |heuristics: &HeuristicsState| match heuristics {
             HeuristicsState::None | HeuristicsState::Running => 0,
             HeuristicsState::Passed(number) => *number,
@@ -73,6 +73,7 @@ impl Partition {
         (
             self.votes(),
             self.reporters.values().map(passed).max().unwrap_or(0),
+            self.report.work,
             holders.map_or(0, |holders| holders.intersection(self.members()).count()),
             breaker.is_some_and(|node| self.members().contains(node)),
             Reverse(&self.report.ring.representative),

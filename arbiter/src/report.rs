@@ -35,8 +35,15 @@ pub struct ViewReport {
     pub tie_breaker: TieBreaker,
     /// State of the heuristics on the reporting node.
     pub heuristics: HeuristicsState,
+    /// Total priority and number of the instances that the members ran when the view began.
+    #[serde(default, skip_serializing_if = "is_idle")]
+    pub work: (i64, usize),
     /// Revoked certificates of the cluster. The arbiter refuses nodes that use one.
     pub revoked: BTreeSet<Fingerprint>,
+}
+
+fn is_idle(work: &(i64, usize)) -> bool {
+    *work == (0, 0)
 }
 
 /// State of the heuristics, the commands that a node runs when its view changes.

@@ -104,3 +104,32 @@ fn missing_resources_are_reported_first() {
     let (first, _) = first_and_last(FILE, &what_if);
     assert!(first.starts_with("! web should run and does not: "), "{first}");
 }
+
+#[test]
+fn the_loss_of_a_site_promises_only_what_the_database_and_the_fence_devices_allow() {
+    let home = tempfile::tempdir().unwrap();
+    let without_site = |agent: &str, options: &str| {
+        let node = |(name, site)| format!("{name} = {{ addresses = ['{name}'], attributes.site = '{site}' }}\n");
+        let nodes: String = [("a1", "a"), ("a2", "a"), ("b1", "b"), ("b2", "b")].map(node).concat();
+        let file = format!(
+            "cluster.name = 'shop'\n[nodes]\n{nodes}c = {{ addresses = ['c'], role = 'vote-only' }}\n\
+             [fencing.one]\nagent = '{agent}'\nnodes = 'all'\n[resources.db]\nagent = 'postgresql'\n\
+             params = {{ datadir = '/db', password = 'secret' }}\n{options}"
+        );
+        std::fs::write(home.path().join("shop.toml"), file).unwrap();
+        let shown = text(&paceline(home.path(), &["check", "shop.toml"]));
+        let part = shown.split("\n\n").find(|it| it.starts_with("Without site a")).unwrap();
+        Vec::from_iter(part.split_whitespace()).join(" ")
+    };
+    let spread = "replicas = 4\nspread = 'site'";
+    let right = without_site("watchdog", spread);
+    assert!(right.contains("db is promoted on b") && !right.contains('!'), "{right}");
+    for (agent, options, words) in [
+        ("watchdog", "replicas = 4", "! db is not promoted on any node (was on a1): some acknowledged writes"),
+        ("watchdog", "replicas = 3\nspread = 'site'\navoid = ['b2']", "! db has no standby left"),
+        ("fence_strip", spread, "! the fence devices of a1, a2 may fail with site a"),
+    ] {
+        let shown = without_site(agent, options);
+        assert!(shown.contains(words), "{shown}");
+    }
+}

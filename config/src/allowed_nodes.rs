@@ -4,7 +4,7 @@ use crate::cluster::Config;
 use crate::constraint::{Location, LocationPreference, LocationSubject};
 use crate::id::NodeId;
 use crate::written::{Resource, certainly_applies};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl Config {
     /// Returns `true` if a constraint always bans a resource from a node. `around` is its
@@ -16,6 +16,20 @@ impl Config {
                 && it.role.is_none()
                 && certainly_applies(&it.subject, around)
         })
+    }
+
+    /// Returns the site of each node that may run a resource, such as "rack a": the attribute that `spread` of its
+    /// clone names, with its value. Empty without that option.
+    #[must_use]
+    pub fn sites_of(&self, resource: &str) -> BTreeMap<NodeId, String> {
+        let clone = self.written.chain(resource).and_then(|around| around.first().copied());
+        let Some(name) = clone.and_then(|it| self.written.spread_attributes(it).pop()) else { return BTreeMap::new() };
+        let site = |node: &NodeId| {
+            let written = self.written.nodes.iter().find(|it| it.name == node.as_str())?;
+            let value = written.attributes.iter().flat_map(|set| &set.values).find(|it| it.name == name)?;
+            Some((node.clone(), format!("{name} {}", value.value.as_ref()?)))
+        };
+        self.allowed_nodes(resource).into_iter().filter_map(site).collect()
     }
 
     /// Returns the nodes that may run a resource. If in doubt, a node is included.

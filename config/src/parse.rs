@@ -101,7 +101,7 @@ impl ConfigDraft {
         let cluster = setting::read_cluster(&file, &mut spots, report);
         let quorum = setting::read_quorum(&file, &mut spots, report);
         let (nodes, levels) = node::read(&file, &mut spots, report);
-        let (devices, device_order) = device::read(&file, &nodes, cluster.token, &mut spots, report);
+        let (devices, device_order) = device::read(&file, &nodes, &cluster, &mut spots, report);
         let shared = level::read_shared(&file, report);
         let levels = level::levels_by_node(levels, &shared, &nodes, (&devices, &device_order), &mut spots, report);
         let alerts = alert::read(&file, report);

@@ -141,6 +141,8 @@ pub(crate) struct SyncedView {
     pub(crate) dc: NodeId,
     /// Quorum decision for the view.
     pub(crate) quorum: Quorum,
+    /// Total priority and number of the instances that the members ran when the view began.
+    pub(crate) work: (i64, usize),
     /// Set if a member was isolated before this view, so the network may still be returning.
     pub(crate) is_reunion: bool,
     /// Latest term that the members have stored, if none of their daemons had quorum before this view.

@@ -42,7 +42,7 @@ use crate::level::{may_start_attempt, next_attempt};
 use crate::off_report::{OffReport, POWER_DOWN_TIME, barred_because, wiring};
 use crate::request::{FencingAttempt, FencingRequest, RequestId};
 use crate::switch_on::{OnAttempt, OnCall};
-use crate::unfencing::UnfencingMode;
+use crate::unfencing::{UnfencingMode, describe_lost_access};
 use checks::Checks;
 use config::{Config, Confirm, Device, DeviceId, Level, NodeId};
 use descriptions::AgentDescriptions;
@@ -80,6 +80,8 @@ pub struct Situation {
     pub doubtful: Vec<OffReport>,
     /// Calls of `on` that this node must make, at most one for each node.
     pub on_calls: Vec<OnCall>,
+    /// Devices that have unfenced this node. It checks that it still has their access.
+    pub unfenced_by: BTreeSet<DeviceId>,
 }
 
 /// Input event of the fencer.
@@ -123,6 +125,8 @@ pub enum Output {
     CalledOff(OffReport),
     /// Report the result of a device check to the cluster.
     Checked(DeviceCheck),
+    /// Report that this node has lost the access that a device has given it.
+    LockedOut(DeviceId),
 }
 
 /// Settings of the fencer on the local node.
@@ -242,8 +246,9 @@ impl Fencer {
                 self.end_retry_pauses();
                 self.restart_checks(now, &mut out);
             }
-            Input::Situation(Situation { open, candidates, online, is_syncing, ended, wrong, doubtful, on_calls }) => {
-                self.is_syncing = is_syncing;
+            Input::Situation(situation) => {
+                let Situation { open, candidates, online, ended, wrong, doubtful, on_calls, .. } = situation;
+                (self.is_syncing, self.checks.unfenced_by) = (situation.is_syncing, situation.unfenced_by);
                 (self.online, self.ended, self.wrong, self.doubtful) = (online, ended, wrong, doubtful);
                 self.update_requests(now, open, candidates, &mut out);
                 self.update_on_calls(now, on_calls, &mut out);
@@ -577,8 +582,11 @@ impl Fencer {
         else {
             return;
         };
-        let result =
-            agent::action_result(errand.current_device(), errand.command, finished, &self.options.agent_directories);
+        let (device, directories) = (errand.current_device(), &self.options.agent_directories);
+        let result = match matches!(owner, CallPurpose::On(_)) && errand.command == Command::Status {
+            true if finished.exit == Exit::Code(2) => Err(describe_lost_access(&device.name)),
+            _ => agent::action_result(device, errand.command, finished, directories),
+        };
         if result.is_err() {
             self.descriptions.retry_missing(&errand.current_device().agent.clone());
             if self.device_calls_mut(&owner).is_some_and(|errand| errand.retry_call(now)) {

@@ -26,4 +26,4 @@ pub use off_report::{OffReport, POWER_DOWN_TIME, ReportSource, barred_because, d
 pub use power::{Power, PowerRequest};
 pub use request::{FencingAttempt, FencingPurpose, FencingRequest, RequestId};
 pub use switch_on::{OnAttempt, OnCall, OnPurpose};
-pub use unfencing::{Unfencing, UnfencingMode};
+pub use unfencing::{Unfencing, UnfencingMode, describe_lost_access};

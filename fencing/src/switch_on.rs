@@ -18,6 +18,10 @@ pub struct OnCall {
     pub number: u32,
     /// Purpose of the call.
     pub purpose: OnPurpose,
+    /// `true` if services may run on the node, so that it must not get an access back that it has lost. The call then
+    /// begins with `status`, and fails unless the node still has its access.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_access: bool,
 }
 
 /// Purpose of an [`OnCall`].

@@ -28,3 +28,9 @@ pub struct Unfencing {
     /// Error from the last failed attempt to unfence the node.
     pub last_failure: Option<String>,
 }
+
+/// Describes that a device has locked a node out.
+#[must_use]
+pub fn describe_lost_access(device: &DeviceId) -> String {
+    format!("it has no key or access on {device}")
+}

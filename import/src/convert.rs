@@ -66,7 +66,8 @@ pub fn convert_cib_with_sbd(text: &str, name: &str, sbd_settings: &str) -> Resul
     let mut entries = configuration.nodes.extract_if(.., |node| forms.remote.contains(&node.name)).collect();
     let members = configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member).count();
     let mut remote_nodes = remote::convert_connections(&mut configuration, &mut entries, &mut left_out);
-    let fencing = fencing::extract_fencing(&mut configuration, sbd_settings, &mut left_out);
+    let mut fencing = fencing::extract_fencing(&mut configuration, sbd_settings, &mut left_out);
+    fencing::keep_keys(&situation.configuration, name, &mut fencing.devices);
     // Guests have no fence devices.
     remote_nodes.extend(remote::convert_guests(&mut configuration, &mut entries, &mut left_out));
     left_out

@@ -179,6 +179,25 @@ fn convert_device(
     Ok(device)
 }
 
+/// Writes the keys that `fence_scsi` has derived from the order of the nodes in Corosync, which is usually that of their
+/// ids. `name` is that of the cluster, if the CIB has none.
+pub(crate) fn keep_keys(configuration: &Configuration, name: &str, devices: &mut [Device]) {
+    let name = configuration.properties.iter().find_map(|set| set.values.cluster_name.as_deref()).unwrap_or(name);
+    let mut members = Vec::from_iter(configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member));
+    members.sort_by_key(|node| node.id.parse::<u32>().ok());
+    let uses_positions = |it: &&mut Device| {
+        it.agent == config::FENCE_SCSI
+            && it.parameter(&["key"]).is_none()
+            && it.parameter(&["key_value"]) != Some("hash")
+    };
+    for device in devices.iter_mut().filter(uses_positions).filter(|it| it.plug_parameter.is_none()) {
+        for (node, plug) in &mut device.plugs {
+            let position = members.iter().position(|it| it.name == node.as_str());
+            *plug = position.map_or(plug.clone(), |position| config::corosync_key(name, position));
+        }
+    }
+}
+
 /// Converts fencing levels. Those for single nodes move to `fencing`; those for a pattern or an attribute stay.
 fn convert_levels(
     configuration: &mut Configuration,

@@ -276,3 +276,20 @@ fn a_simulation_names_the_settings_that_it_leaves_out() {
     assert!(situation.quorate && situation.configuration.fence_devices == [config::WATCHDOG]);
     assert!(matches!(&notes[..], [rule, policy] if rule.contains("night") && policy.contains("two-node")), "{notes:?}");
 }
+
+#[test]
+fn the_keys_of_fence_scsi_stay_those_of_corosync() {
+    let keys = |option: &str| {
+        let cib = format!(
+            "<cib><configuration><nodes><node id='7' uname='alpha'/><node id='2' uname='beta'/></nodes><resources>\
+             <primitive id='disk' class='stonith' type='fence_scsi'><instance_attributes id='p'>\
+             <nvpair id='d' name='devices' value='/dev/sdb'/>{option}</instance_attributes></primitive>\
+             </resources></configuration></cib>"
+        );
+        let config = config::parse(&import::convert_cib(&cib, "shop").unwrap().text).config.unwrap();
+        Vec::from_iter(config.devices["disk"].plugs.values().cloned())
+    };
+    // The MD5 hashes of the names begin with fb54 (shop), 2c17 (alpha) and 987b (beta).
+    assert_eq!(keys(""), ["fb540001", "fb540000"]);
+    assert_eq!(keys("<nvpair id='k' name='key_value' value='hash'/>"), ["fb542c17", "fb54987b"]);
+}

@@ -6,5 +6,6 @@ pub mod ipmi;
 pub mod port;
 pub mod redfish;
 pub mod sbd;
+pub mod shared_disk;
 pub mod two_nodes;
 pub mod watchdogs;

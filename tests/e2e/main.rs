@@ -357,6 +357,8 @@ fn timed_tests() -> Vec<Test> {
         ("sbd: disks that fail and hang", Needs::Long(sbd::FAULTS), sbd::faults),
         ("remote nodes: failures around them", Needs::Long(remote_hosts::FILES), remote_hosts::failures),
         ("remote nodes: a lease and a watchdog", Needs::Long(remote_hosts::FILES), remote_hosts::lease),
+        ("sites: the loss of each, and of their link", Needs::Long(postgresql::FILES), postgresql::sites::everything),
+        ("emulated machines: a shared disk", Needs::Long(nodes::machines::FILES), fencing::shared_disk::everything),
         ("compose: an application on podman", Needs::Long(compose::FILES), || compose::application("podman")),
         ("compose: an application on docker", Needs::Long(compose::FILES), || compose::application("docker")),
         ("replicas: a new image, and a broken one", Needs::Long(replicas::FILES), replicas::roll_out),

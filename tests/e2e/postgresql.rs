@@ -8,6 +8,7 @@ pub mod guide;
 pub mod hostile;
 pub mod production;
 pub mod random;
+pub mod sites;
 mod subscriber;
 pub mod tls;
 mod writer;

@@ -169,6 +169,8 @@ struct Arguments {
     #[arg(long)]
     pause: bool,
     #[arg(long)]
+    lock_out: bool,
+    #[arg(long)]
     files: bool,
     #[arg(long)]
     planned: bool,
@@ -197,7 +199,8 @@ impl Arguments {
         WorldOptions {
             mutation,
             duel,
-            pause: self.pause,
+            pause: self.pause || self.lock_out,
+            lock_out: self.lock_out,
             files,
             planned: planned || answers,
             answers,
@@ -288,6 +291,13 @@ fn run_tests() -> ExitCode {
         test("seeds", slow, USUAL_SEEDS, &FAILED_SEEDS, usual),
         test("the right one of two nodes survives", slow, DUEL_SEEDS, &[], duel),
         test("healthy services stay after a long pause", slow, DUEL_SEEDS, &[], WorldOptions { pause: true, ..usual }),
+        test(
+            "one host can write after a lock-out",
+            slow,
+            DUEL_SEEDS,
+            &[],
+            WorldOptions { pause: true, lock_out: true, ..usual },
+        ),
         test("laws of cluster files", slow, FILE_SEEDS, &FAILED_FILE_SEEDS, files),
         test("planned work", slow, PLANNED_SEEDS, &FAILED_PLANNED_SEEDS, planned),
         test("answers", slow, PLANNED_SEEDS, FAILED_ANSWER_SEEDS, WorldOptions { answers: true, ..planned }),
@@ -399,6 +409,8 @@ fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> boo
             "--- end of the trace of seed {seed}; full trace: cargo xtask sim --seed {seed} --trace{}",
             if options.duel {
                 " --duel"
+            } else if options.lock_out {
+                " --lock-out"
             } else if options.pause {
                 " --pause"
             } else if options.releases {

@@ -40,7 +40,7 @@ pub(crate) struct ClusterFile {
     /// Nodes that use their second address.
     elsewhere: [bool; MACHINES.len()],
     action_off: bool,
-    stickiness: u32,
+    pub(crate) stickiness: u32,
     monitor_ms: [u32; RESOURCE_COUNT],
     prefer: [Option<usize>; RESOURCE_COUNT],
     /// Preferred node for the promoted instance of the store.

@@ -17,6 +17,8 @@ pub(crate) struct FenceCapabilities {
     lets_in: bool,
     /// `true` if `on` works only on the node that is unfenced.
     pub(crate) on_target: bool,
+    /// `true` if a fenced host keeps running, and only loses its access.
+    pub(crate) leaves_running: bool,
 }
 
 impl FenceCapabilities {
@@ -28,6 +30,7 @@ impl FenceCapabilities {
         FenceCapabilities {
             reboots: !lets_in && rng.u32(0..4) > 0,
             lets_in,
+            leaves_running: false,
             on_target: rng.bool(),
             cycles: rng.u32(0..3) == 0,
         }

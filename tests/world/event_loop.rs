@@ -819,7 +819,12 @@ impl World {
             AgentCall::Workload(call) if well => return self.finish_workload_call(call),
             AgentCall::Drawn(number) if well => return self.finish_drawn_call(number),
             AgentCall::PowerStatus(target) if well => {
-                return Exit::Code(if self.machines[target].power { 0 } else { services::EXIT_OFF });
+                let Machine { power, let_in, .. } = self.machines[target];
+                return Exit::Code(if power && (let_in || !self.talents.leaves_running) {
+                    0
+                } else {
+                    services::EXIT_OFF
+                });
             }
             _ => {}
         }

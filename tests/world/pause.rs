@@ -3,6 +3,9 @@
 //!
 //! With only a watchdog, it is outside the fault model: services run twice after it. A [`LongPause`] checks how this
 //! ends: the returned copies stop, and their successors are never interrupted.
+//!
+//! A device that locks a host out of a disk leaves it running in the same way, also after a crash of its daemon or a
+//! partition. Then the old copies must end before the host can write again.
 
 use crate::Violation;
 use crate::clock::{MS, SECOND};
@@ -77,17 +80,29 @@ impl World {
             Some(LongPause::Before) => {
                 let holders = Vec::from_iter(copies.iter().map(|(at, _)| *at));
                 let at = holders[self.rng.usize(..holders.len())];
-                self.pause_host(at);
+                match if self.talents.leaves_running { self.rng.u32(0..3) } else { 0 } {
+                    0 => _ = self.pause_host(at),
+                    1 => self.crash_daemon(at),
+                    _ => self.network.partition(&Vec::from_iter((0..self.machines.len()).map(|it| u8::from(it == at)))),
+                }
                 Some(LongPause::Paused(at))
             }
             Some(LongPause::Paused(at)) => {
                 self.resume_daemon(at);
+                if self.talents.leaves_running {
+                    self.network.restore_all().into_iter().for_each(|(one, other)| self.schedule_handshake(one, other));
+                    self.start_daemon(at, self.machines[at].boots);
+                }
                 Some(LongPause::Resumed(copies.into_iter().filter(|it| it.0 != at).collect()))
             }
             Some(LongPause::Resumed(healthy)) => {
                 if copies != healthy {
                     let text = format!("{copies:?} run, instead of {healthy:?}");
                     self.record_violation(Err(Violation::new("returned_copies_end", text)));
+                }
+                if let Some(at) = self.machines.iter().position(|it| self.talents.leaves_running && !it.let_in) {
+                    let text = format!("{} is still locked out", MACHINES[at]);
+                    self.record_violation(Err(Violation::new("returned_hosts_get_access", text)));
                 }
                 self.done = true;
                 Some(LongPause::Resumed(healthy))
@@ -102,6 +117,16 @@ impl World {
         if let Some((at, name)) = healthy.difference(&self.copies()).next() {
             let text = format!("{name} has ended on {}, where it was healthy", MACHINES[*at]);
             self.record_violation(Err(Violation::new("healthy_copies_stay", text)));
+        }
+    }
+
+    /// Checks that two hosts never have write access while both have a service.
+    pub(crate) fn one_host_can_write(&mut self) {
+        let has_access = |(at, _): &Instance| self.talents.leaves_running && self.machines[*at].let_in;
+        let mut names = BTreeSet::new();
+        if let Some((_, name)) = self.copies().into_iter().filter(has_access).find(|(_, name)| !names.insert(*name)) {
+            let text = format!("two hosts with write access have {name}");
+            self.record_violation(Err(Violation::new("one_host_can_write", text)));
         }
     }
 

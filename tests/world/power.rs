@@ -391,6 +391,11 @@ impl World {
             }
             _ => {}
         }
+        if self.talents.leaves_running {
+            note!(self, Some(target), "LOCKED OUT");
+            self.machines[target].let_in = false;
+            return self.checks.record_off(target);
+        }
         self.fence_off(target);
         if matches!(call, AgentCall::Reboot(_)) {
             self.schedule_power_on(target);

@@ -47,6 +47,8 @@ pub struct WorldOptions {
     pub duel: bool,
     /// `true` to simulate one long pause of a host that has only a watchdog, without other faults.
     pub pause: bool,
+    /// `true` if a device that only locks the host out of a disk takes the place of that watchdog. Requires `pause`.
+    pub lock_out: bool,
     /// `true` to simulate changes of random cluster files, without other faults.
     pub files: bool,
     /// `true` to simulate planned work, without faults other than bad releases.
@@ -173,11 +175,19 @@ impl World {
         };
         let mut file = ClusterFile::generate(first, &mut rng);
         file.duel = options.duel;
+        if options.lock_out {
+            // No service may prefer to move back.
+            file.stickiness = 1000;
+        }
         let mut drawn = options.files.then(|| DrawnFiles::new(&MACHINES[..first], rng.fork()));
         let workload = options.availability.then(|| Workload::new(first, rng.fork()));
         let is_calm = options.files || options.planned || options.availability;
         let watchdogs = if is_calm { WatchdogUse::None } else { WatchdogUse::new(seed, first, options.mutation) };
-        let watchdogs = if options.pause { WatchdogUse::Alone } else { watchdogs };
+        let watchdogs = match options {
+            WorldOptions { lock_out: true, .. } => WatchdogUse::None,
+            WorldOptions { pause: true, .. } => WatchdogUse::Alone,
+            _ => watchdogs,
+        };
         file.watchdogs = watchdogs;
         let is_ordinary = !is_calm && !options.duel && !options.pause && options.mutation.is_none();
         let may_be_remote = is_ordinary && watchdogs == WatchdogUse::None;
@@ -213,7 +223,8 @@ impl World {
             file.counting.get_or_insert(VotingOptions::LAST_MAN);
         }
         let counting = file.counting.is_some() || file.arbiter.is_some() || moves || disasters;
-        let mut talents = FenceCapabilities::new(seed, wants(Mutation::EntryLies), watchdogs);
+        let mut talents = FenceCapabilities::new(seed, wants(Mutation::EntryLies) || options.lock_out, watchdogs);
+        talents.leaves_running = options.lock_out;
         // A remote node cannot unfence itself, and would run nothing.
         talents.on_target &= !options.planned;
         // Old disks and forced quorum may lose the evidence against a device.
@@ -439,6 +450,7 @@ impl World {
     /// Checks that no service runs twice, if a service or the power of a node has changed.
     fn check_services(&mut self) {
         if self.long_pause.is_some() {
+            self.one_host_can_write();
             return self.healthy_copies_stay();
         }
         self.honest_devices_are_trusted();

@@ -20,6 +20,7 @@ struct Trial {
     heuristics: HeuristicsState,
     blank: &'static str,
     stored: bool,
+    work: (i64, usize),
     term: Term,
     revoked: &'static [u8],
 }
@@ -40,6 +41,7 @@ impl Trial {
             heuristics,
             blank: "",
             stored: true,
+            work: (0, 0),
             term: Term::default(),
             revoked: &[],
         };
@@ -66,6 +68,7 @@ impl Trial {
     fn report_of(&mut self, who: char, number: u64, members: &str) -> String {
         let name = |name: char| node(&name.to_string());
         let report = ViewReport {
+            work: self.work,
             ring: RingId { number, representative: members.chars().min().map(name).unwrap() },
             members: members.chars().map(name).collect(),
             blank: self.blank.chars().map(name).collect(),
@@ -116,6 +119,15 @@ fn the_survivor_of_a_power_cut_waits_for_an_answer_that_does_not_come() {
     assert_eq!(trial.reports(6, "b"), "ask a, b waits");
     assert_eq!(trial.court.deadline(), Some(trial.now + REPLY_TIMEOUT + 4 * RTT));
     assert_eq!(trial.after(54 * MS), "persist 6/b, b granted");
+}
+
+#[test]
+fn the_partition_that_runs_the_services_wins() {
+    let mut trial = Trial::new("ab");
+    trial.all_say(5, "ab");
+    trial.reports(6, "a");
+    trial.work = (0, 1);
+    assert!(trial.reports(6, "b").starts_with("persist 6/b"));
 }
 
 #[test]

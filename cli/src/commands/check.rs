@@ -1,5 +1,8 @@
 //! `paceline check [FILE]`: shows where resources run in the running cluster or with a cluster file, and the effect of
-//! losing each node, and all nodes with each value of a `spread` attribute.
+//! losing each node, and all nodes of each site or rack.
+
+mod database;
+mod fencing;
 
 use super::Context;
 use super::source::{assume_promotion, now_ms, set_file_name};
@@ -45,11 +48,13 @@ struct CheckedCluster {
     waits: bool,
     /// Vote-only nodes that are online. The scheduler does not know their state.
     voters: BTreeSet<NodeId>,
+    /// Status of the running cluster.
+    status: Option<Summary>,
 }
 
 /// Returns the exit status: 1 if the output marks a problem.
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
-    let CheckedCluster { config, rest, title, missing, voters, waits } = match &args.file {
+    let CheckedCluster { config, rest, title, missing, voters, waits, status } = match &args.file {
         Some(file) => cluster_of_file(file, context)?,
         None => running_cluster(context)?,
     };
@@ -71,6 +76,10 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
     }
     if losses > 0 {
         lost.extend(simulate_domain_losses(&config, &rest, &voters));
+    }
+    database::correct_losses(&config, &rest, status.as_ref(), &mut lost);
+    for loss in &mut lost {
+        loss.obstacles.extend(fencing::find_lost_devices(&config, loss));
     }
     if args.json {
         context.output.json(&serde_json::json!({ "missing": missing, "findings": found, "losses": lost }));
@@ -94,17 +103,19 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
         }
         context.output.print(&text);
     }
-    let stops = lost.iter().flat_map(|loss| &loss.effects).any(|effect| effect.kind.is_severe());
+    let stops = lost.iter().any(Loss::is_severe);
     Ok(u8::from(stops || !missing.is_empty() || !found.is_empty()))
 }
 
-/// Simulates the loss of all nodes that have the same value of an attribute which `spread` names.
+/// Simulates the loss of all nodes that have the same `site`, `rack`, or value of an attribute which `spread` names.
 fn simulate_domain_losses(config: &Config, rest: &Situation, voters: &BTreeSet<NodeId>) -> Vec<Loss> {
     let (written, facts) = (&config.written, facts::read(rest));
     let online = facts.nodes.iter().filter(|it| it.online).map(|it| (it.name.as_str(), &it.attributes));
     let online = BTreeMap::from_iter(online.chain(voters.iter().map(|it| (it.as_str(), &config.nodes[it].attributes))));
     let mut domains: BTreeMap<(String, String), Vec<&str>> = BTreeMap::new();
-    for name in BTreeSet::from_iter(written.resources.iter().flat_map(|it| written.spread_attributes(it))) {
+    let spread = written.resources.iter().flat_map(|it| written.spread_attributes(it));
+    let differs = |name: &String| BTreeSet::from_iter(online.values().filter_map(|it| it.get(name))).len() > 1;
+    for name in BTreeSet::from_iter(spread.chain(["site", "rack"].map(str::to_owned).into_iter().filter(differs))) {
         for (node, value) in online.iter().filter_map(|(node, attributes)| Some((node, attributes.get(&name)?))) {
             domains.entry((name.clone(), value.clone())).or_default().push(node);
         }
@@ -127,7 +138,15 @@ fn cluster_of_file(file: &Path, context: &Context<'_>) -> Result<CheckedCluster,
         with_ideal_attributes(&assume_promotion(&Situation::just_started(config.written.clone(), now), context));
     let rest = simulate_until_idle(&started).ok_or_else(|| never_idle_failure("the cluster of this file"))?;
     let voters = vote_only_nodes(&config);
-    Ok(CheckedCluster { config, rest, voters, title: "With all nodes", missing: Vec::new(), waits: false })
+    Ok(CheckedCluster {
+        config,
+        rest,
+        voters,
+        title: "With all nodes",
+        missing: Vec::new(),
+        waits: false,
+        status: None,
+    })
 }
 
 /// Returns the running cluster as the connected daemon sees it: offline nodes stay offline.
@@ -140,12 +159,20 @@ fn running_cluster(context: &Context<'_>) -> Result<CheckedCluster, Failure> {
     voters.retain(|name| status.nodes.iter().any(|it| it.name == *name && it.state.is_member()));
     let missing = waiting_resources(&status);
     if !missing.is_empty() {
-        return Ok(CheckedCluster { config, rest: situation, voters, title: "Present nodes", missing, waits: true });
+        return Ok(CheckedCluster {
+            config,
+            rest: situation,
+            voters,
+            title: "Present nodes",
+            missing,
+            waits: true,
+            status: None,
+        });
     }
     let rest = simulate_until_idle(&assume_promotion(&situation, context))
         .ok_or_else(|| never_idle_failure("the running cluster"))?;
     let (title, missing) = ("Present nodes, when the cluster is idle", missing_resources(&rest));
-    Ok(CheckedCluster { config, rest, voters, title, missing, waits: false })
+    Ok(CheckedCluster { config, rest, voters, title, missing, waits: false, status: Some(status) })
 }
 
 /// Returns a finding for each resource that the DC holds back, or for which it would hold back others.
@@ -201,6 +228,7 @@ fn format_loss(loss: &Loss, context: &Context<'_>) -> String {
     if !loss.quorate {
         text.push_str("  the remaining nodes have no quorum\n");
     }
+    text.extend(loss.obstacles.iter().map(|it| wrap("  ! ", it)));
     if loss.effects.is_empty() {
         text.push_str("  nothing changes\n");
     }
@@ -225,7 +253,7 @@ fn format_loss(loss: &Loss, context: &Context<'_>) -> String {
 }
 
 fn format_verdict(findings: usize, losses: &[Loss]) -> String {
-    let grave = losses.iter().filter(|loss| loss.effects.iter().any(|effect| effect.kind.is_severe())).count();
+    let grave = losses.iter().filter(|loss| loss.is_severe()).count();
     let of = format_count(losses.len(), "loss").replace("losss", "losses");
     let is_interrupted = |loss: &&Loss| loss.effects.iter().any(|it| matches!(it.kind, EffectKind::Disturbed { .. }));
     let interrupted = losses.iter().filter(is_interrupted).count();

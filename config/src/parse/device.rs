@@ -1,6 +1,7 @@
 //! Parser of `[fencing.NAME]`.
 
 use super::fields::Fields;
+use crate::cluster::Cluster;
 use crate::device::{ActionOptions, Device, DeviceAction, MAX_CALLS, SBD, WATCHDOG};
 use crate::duration::parse_duration;
 use crate::id::{DeviceId, NodeId};
@@ -9,7 +10,7 @@ use crate::node::Node;
 use crate::option::{FENCING, FENCING_ACTION, MAX_DELAY};
 use crate::position::{ConfigPart, Positions};
 use crate::report::Report;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 /// Minimum watchdog timeout assumed here: nodes replace short timeouts by longer ones, depending on `token`.
@@ -22,7 +23,7 @@ const MAX_MSGWAIT: Duration = Duration::from_secs(600);
 pub(super) fn read(
     file: &Fields<'_>,
     nodes: &BTreeMap<NodeId, Node>,
-    token: Duration,
+    cluster: &Cluster,
     spots: &mut Positions,
     report: &mut Report<'_>,
 ) -> (BTreeMap<DeviceId, Device>, Vec<DeviceId>) {
@@ -47,7 +48,14 @@ pub(super) fn read(
             actions: read_actions(&fields, report),
             ..Device::new(id.clone(), &read_agent(&fields, report))
         };
-        let device = raise_timeouts(device, token);
+        let mut device = raise_timeouts(device, cluster.token);
+        device.assign_keys(&cluster.name);
+        let keys = BTreeSet::from_iter(device.plugs.values().filter(|key| !key.is_empty()));
+        if device.uses_reservations() && keys.len() < device.plugs.len() {
+            let message = format!("each node of {} needs a key of its own, other than 0", fields.subject);
+            let hint = "write hexadecimal keys: nodes = { alpha = \"1\", beta = \"2\" }".to_owned();
+            report.error(fields.span_of("nodes"), message, Some(hint));
+        }
         check_line_breaks(&fields, report);
         check_self_reset(&device, &fields, report);
         order.push(id.clone());

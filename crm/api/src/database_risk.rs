@@ -54,6 +54,11 @@ pub enum DatabaseRisk {
         /// Names of the slots.
         names: Vec<String>,
     },
+    /// Only standbys at the site of the primary confirm writes.
+    OneSite {
+        /// Attribute in `spread`, and its value.
+        site: String,
+    },
     /// A risk that was added in a later release.
     #[serde(other)]
     Unknown,
@@ -100,6 +105,10 @@ impl DatabaseRisk {
                 risk("restart", format!("{place} needs a restart for the new value of {}", join_some(names)))
                     .with_remedy("To restart one instance at a time", format!("paceline resource restart {resource}"))
             }
+            DatabaseRisk::OneSite { site } => risk(
+                "sites",
+                format!("the loss of {site} would stop {resource}: no standby outside of it confirms writes"),
+            ),
             DatabaseRisk::SlotsFail { error } => {
                 risk("slots", format!("{place} cannot make the replication slots follow the primary: {error}"))
             }

@@ -402,6 +402,9 @@ impl Cib {
                 Ok(None)
             }
             CibChange::Device(DeviceChange::Running(node, number)) => Ok(self.disprove_report(node, *number, context)),
+            CibChange::Device(DeviceChange::LockedOut(node, incarnation, device)) => {
+                Ok(self.fencing_mut().record_lock_out(node, *incarnation, device))
+            }
             CibChange::Device(DeviceChange::SwitchOn(node)) => self.fencing_mut().switch_on(node, context),
             CibChange::Device(DeviceChange::SwitchedOn(attempt)) => Ok(match attempt.call.purpose {
                 OnPurpose::Power(_) => self.fencing_mut().record_power_on(attempt),

@@ -5,7 +5,7 @@ use api::control::Revocation;
 use api::image::FoundImages;
 use api::risk::Risk;
 use api::{Attribute, AttributeTarget, Author, ConfigBase, ForcedQuorum, OverrideEdit, Reboots};
-use config::{AgentRef, JobId, NodeId, ResourceId, SecretId, SecretValue};
+use config::{AgentRef, DeviceId, JobId, NodeId, ResourceId, SecretId, SecretValue};
 use fencing::{DeviceCheck, FencingAttempt, FencingPurpose, OffReport, OnAttempt, UnfencingMode};
 use membership::Incarnation;
 use resource_agents::{ActionReport, Advice};
@@ -280,6 +280,8 @@ pub enum DeviceChange {
     SwitchOn(NodeId),
     /// A call of `on` has ended.
     SwitchedOn(OnAttempt),
+    /// This incarnation of a node has found that it has lost the access that a device gave it.
+    LockedOut(NodeId, Incarnation, DeviceId),
 }
 
 /// Effect of a change on the durable part of the CIB.

@@ -34,7 +34,7 @@ mod utilization;
 
 use crate::constraint::Constraints;
 use crate::facts::Facts;
-use crate::facts::node::Node;
+use crate::facts::node::{Node, UNFENCING_FAILED};
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::{NodeTrouble, Reason};
 use crate::role::Role;
@@ -101,6 +101,7 @@ impl Outlook {
             (!self.online, NodeTrouble::Offline),
             (self.shutdown, NodeTrouble::Leaving),
             (!node.standby_for.is_empty(), NodeTrouble::StandbyForFailure),
+            (node.standby && node.attributes.contains_key(UNFENCING_FAILED), NodeTrouble::UnfencingFailed),
             (node.standby, NodeTrouble::Standby),
             (node.maintenance, NodeTrouble::Maintenance),
             (node.pending, NodeTrouble::Joining),

@@ -36,6 +36,17 @@ pub struct Loss {
     pub quorate: bool,
     /// Effects on resources, the most severe first.
     pub effects: Vec<Effect>,
+    /// Further reasons why services would be down, which only the caller knows.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub obstacles: Vec<String>,
+}
+
+impl Loss {
+    /// Returns `true` if a service would be down.
+    #[must_use]
+    pub fn is_severe(&self) -> bool {
+        !self.obstacles.is_empty() || self.effects.iter().any(|effect| effect.kind.is_severe())
+    }
 }
 
 /// Effect of a loss on one resource.
@@ -162,7 +173,13 @@ pub fn simulate_loss(rest: &Situation, before: &Outcome, lost: &[&str], quorate:
     let devices = fence_devices(rest);
     effects.retain(|effect| !devices.contains(effect.resource.as_str()));
     explain_severe_effects(&settled, &mut effects);
-    Loss { nodes: lost.iter().map(|node| (*node).to_owned()).collect(), domain: None, quorate, effects }
+    Loss {
+        nodes: lost.iter().map(|node| (*node).to_owned()).collect(),
+        domain: None,
+        quorate,
+        effects,
+        obstacles: Vec::new(),
+    }
 }
 
 /// Replaces the reasons of severe effects with what prevents the resource from running now. The reason for leaving the

@@ -243,6 +243,8 @@ pub enum NodeTrouble {
     Offline,
     /// The node is shutting down.
     Leaving,
+    /// A fence device has not given the node its access.
+    UnfencingFailed,
     /// An operator put the node in standby.
     Standby,
     /// A failure put the node in standby (`on-fail = "standby"`).

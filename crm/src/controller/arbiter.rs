@@ -26,6 +26,7 @@ impl Controller {
             algorithm: arbiter.algorithm,
             tie_breaker: arbiter.tie_breaker.clone(),
             heuristics: HeuristicsState::None,
+            work: synced.work,
             revoked: revoked.take(MAX_REVOKED).collect(),
         })
     }

@@ -176,6 +176,7 @@ impl Controller {
         self.cib.record_losses(&turns, is_quorate);
         self.since.get_or_insert(view.ring.number);
         self.phase = ControllerPhase::Synced(SyncedView {
+            work: self.cib.cluster().work_of(view.members.keys().filter(|_| self.cib.config.quorum.arbiter.is_some())),
             view,
             dc,
             quorum,

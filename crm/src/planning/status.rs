@@ -16,6 +16,7 @@ use config::{AgentRef, NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use scheduler::facts::digest;
 use scheduler::facts::failure::INFINITE;
+use scheduler::facts::node::UNFENCING_FAILED;
 use scheduler::situation::{
     self as input, AttributeSet, FailureRecord, OperationHistory, OperationStatus, Presence, ResourceHistory, Value,
     sort_operations,
@@ -134,17 +135,18 @@ fn transient_attributes(situation: &Situation<'_>, name: &NodeId, status: &NodeS
     let mut values = Vec::new();
     let incarnation = situation.cib.online_incarnation(name);
     // The scheduler does not use the time of unfencing. If unfencing failed, the node counts as unfenced, but in
-    // standby, so that no action waits for the fence device.
+    // standby, so that no action waits for the fence device. So does a survivor, until it is empty.
     let takes_orders = situation.quorum.keeps_services() && situation.cib.votes().takes_orders(name);
     if situation.cib.config.is_remote(name) && incarnation.is_some() && !takes_orders {
         values.push(attribute_value("maintenance", "true"));
     }
     let refused = situation.cib.fencing().unfencing_error(name).is_some();
-    if refused || situation.cib.fencing().is_unfenced(name) {
+    let is_survivor = situation.cib.status.fencing.survivors.contains_key(name);
+    if refused || is_survivor || situation.cib.fencing().is_unfenced(name) {
         values.push(attribute_value("#node-unfenced", "1"));
     }
-    let must_empty =
-        situation.cib.durable.reboots.empties(name) || situation.cib.status.fencing.survivors.contains_key(name);
+    values.extend(refused.then(|| attribute_value(UNFENCING_FAILED, "true")));
+    let must_empty = situation.cib.durable.reboots.empties(name) || is_survivor;
     if refused || must_empty || situation.cib.cluster().is_stopping_guest(name) {
         values.push(attribute_value("standby", "true"));
     }

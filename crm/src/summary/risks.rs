@@ -272,7 +272,13 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
         }
         if let Some(why) = cib.fencing().unfencing_error(node).filter(|_| cib.config.nodes.contains_key(node)) {
             let text = format!("unfencing of {node} failed, so it cannot run resources: {why}");
-            risks.push(Risk::new(ProblemKind::Fencing, format!("unfencing of {node}"), text));
+            let risk = Risk::new(ProblemKind::Fencing, format!("unfencing of {node}"), text);
+            risks.push(match cib.fencing().possible_writers(node).next() {
+                Some(id) => risk.with_advice(format!(
+                    "It gets no access while {id} may run there. If the cluster cannot stop that, reboot {node}"
+                )),
+                None => risk.with_remedy("The cluster tries again. To check the device", "paceline fencing status"),
+            });
         }
     }
 }

@@ -3,6 +3,8 @@
 //!
 //! Every member checks every device that it may have to use. The members take turns, so that one of them checks each
 //! device every [`CHECK_INTERVAL`]. A check is aborted when the device is needed for fencing.
+//!
+//! A node that was unfenced also checks its own access, even without quorum and while it tries to fence another one.
 
 use super::{Fencer, GRACE_PERIOD, Output};
 use crate::agent::Command;
@@ -40,6 +42,8 @@ pub(super) struct Checks {
     paths: BTreeMap<(NodeId, DeviceId), DeviceStatus>,
     /// Devices that have refused the login, and their next check. It outlasts changes of views and of other settings.
     refused: BTreeMap<(NodeId, DeviceId), (Device, Instant)>,
+    /// See [`super::Situation::unfenced_by`].
+    pub(super) unfenced_by: BTreeSet<DeviceId>,
 }
 
 /// Checks of one device for one node.
@@ -109,7 +113,8 @@ impl Fencer {
                 .collect()
         };
         let config = self.config.as_ref().filter(|config| is_member && config.properties.fencing_enabled);
-        let wanted: Vec<(NodeId, DeviceId)> = config.map(|config| wanted(config)).unwrap_or_default();
+        let mut wanted: Vec<(NodeId, DeviceId)> = config.map(|config| wanted(config)).unwrap_or_default();
+        wanted.extend(self.checks.unfenced_by.iter().map(|device| (self.options.me.clone(), device.clone())));
         let turn = self.member_index();
         self.checks.paths.retain(|key, path| {
             let keep = wanted.contains(key) && path.incarnation == self.online.get(&key.0).copied();
@@ -132,9 +137,9 @@ impl Fencer {
         }
     }
 
-    /// Returns when the next check is due or times out. No checks run while a fencing request is open.
+    /// Returns when the next check is due or times out. No other node is checked while a fencing request is open.
     pub(super) fn next_check(&self) -> Option<Instant> {
-        let config = self.config.as_ref().filter(|_| self.cases.is_empty())?;
+        let config = self.config.as_ref()?;
         let mut busy: BTreeSet<DeviceId> = self.running_calls().into_keys().collect();
         busy.extend(self.checks.devices_in_check().cloned());
         let can_tell = |device: &Device| {
@@ -142,7 +147,8 @@ impl Fencer {
             self.descriptions.is_settled(&device.agent) && description.is_none_or(|agent| agent.state_command.is_some())
         };
         let is_free = |name: &DeviceId| !busy.contains(name) && config.devices.get(name).is_some_and(can_tell);
-        let deadlines = self.checks.paths.iter().filter_map(|((_, device), path)| match path.asking {
+        let deadlines = self.checks.paths.iter().filter_map(|((target, device), path)| match path.asking {
+            _ if !self.cases.is_empty() && *target != self.options.me => None,
             Some(asking) => Some(asking.deadline),
             None => is_free(device).then_some(path.due),
         });
@@ -165,15 +171,16 @@ impl Fencer {
         place.and_then(|place| u32::try_from(place).ok()).unwrap_or_default()
     }
 
-    /// Starts the checks that are due, unless a fencing request is open.
+    /// Starts the checks that are due.
     pub(super) fn start_checks(&mut self, now: Instant, out: &mut Vec<Output>) {
-        let Some(config) = self.config.clone().filter(|_| self.cases.is_empty()) else { return };
+        let Some(config) = self.config.clone() else { return };
         let mut busy: BTreeSet<DeviceId> = self.running_calls().into_keys().collect();
         busy.extend(self.checks.devices_in_check().cloned());
         for ((target, name), path) in &mut self.checks.paths {
             let Some(device) = config.devices.get(name) else { continue };
             let is_free = !busy.contains(name) && self.descriptions.is_settled(&device.agent);
-            if path.due > now || path.asking.is_some() || !is_free {
+            let must_wait = !self.cases.is_empty() && *target != self.options.me;
+            if path.due > now || path.asking.is_some() || !is_free || must_wait {
                 continue;
             }
             let description = self.descriptions.get(&device.agent);
@@ -208,6 +215,12 @@ impl Fencer {
         let Some(RunningCheck { began, .. }) = path.asking.take() else { return false };
         let device = self.config.as_ref().and_then(|config| config.devices.get(&key.1));
         let Some(device) = device else { return true };
+        if key.0 == self.options.me {
+            // The checks of the other members report errors of the device.
+            out.extend((finished.exit == Exit::Code(2)).then(|| Output::LockedOut(key.1.clone())));
+            path.due = now + CHECK_INTERVAL;
+            return true;
+        }
         let (description, directories) = (self.descriptions.get(&device.agent), &self.options.agent_directories);
         let is_off = check::reports_off(device, description, finished, directories);
         if let (Ok(true), Some(incarnation), Some(wiring)) = (&is_off, path.incarnation, wiring(device, &key.0)) {

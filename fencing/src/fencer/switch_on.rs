@@ -1,6 +1,6 @@
 //! Calls of `on` that are assigned to this node. They give way to fencing: a failover never waits for one.
 
-use super::device_calls::DeviceCalls;
+use super::device_calls::{CallState, DeviceCalls};
 use super::plan::restores_power;
 use super::{Fencer, Output};
 use crate::agent::Command;
@@ -81,7 +81,8 @@ impl Fencer {
             let device = &config.devices[&call.device];
             let is_needless =
                 matches!(call.purpose, OnPurpose::Power(_)) && !restores_power(&self.descriptions, device);
-            let calls = DeviceCalls::begin(now, call.node.clone(), Command::On, vec![device.clone()]);
+            let command = if call.needs_access { Command::Status } else { Command::On };
+            let calls = DeviceCalls::begin(now, call.node.clone(), command, vec![device.clone()]);
             let phase = OnPhase::Calling { began: now, calls: calls.expect("there is one device") };
             self.switching_on.insert(call.node.clone(), OnState { call: call.clone(), phase });
             if is_needless {
@@ -111,6 +112,10 @@ impl Fencer {
         out: &mut Vec<Output>,
     ) {
         let state = self.switching_on.get_mut(node).expect("the owner was found in this map");
+        if let Some(calls) = state.device_calls_mut().filter(|it| it.command == Command::Status && result.is_ok()) {
+            (calls.command, calls.step) = (Command::On, CallState::Waiting { until: now });
+            return;
+        }
         let OnPhase::Calling { began, .. } = std::mem::replace(&mut state.phase, OnPhase::Reported) else { return };
         let (by, elapsed) = (self.options.me.clone(), now.saturating_duration_since(began));
         out.push(Output::SwitchedOn(OnAttempt { call: state.call.clone(), by, result, elapsed }));

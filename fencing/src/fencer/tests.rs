@@ -144,6 +144,7 @@ impl Scenario {
                     let result = result.map_or_else(|why| why, |()| "ok".to_owned());
                     format!("{} on by {}, call {}: {result}", call.node, call.device, call.number)
                 }
+                Output::LockedOut(device) => panic!("{device} has not unfenced this node"),
                 Output::CalledOff(report) => format!("{} calls {} off", report.device_names(), report.target),
                 Output::Checked(check) => {
                     let result = check.result.map_or_else(|why| why, |()| "ok".to_owned());
@@ -177,7 +178,7 @@ impl Scenario {
     /// Assigns one call of `on` to this node.
     fn switch_on(&mut self, target: &str, device: &str, number: u32) -> Vec<String> {
         let (device, purpose) = (DeviceId::new(device).unwrap(), OnPurpose::Power(RequestId(0)));
-        self.on_calls = vec![OnCall { node: node(target), device, number, purpose }];
+        self.on_calls = vec![OnCall { node: node(target), device, number, purpose, needs_access: false }];
         self.situation()
     }
 

@@ -283,7 +283,7 @@ async fn attempt(
                 fencing::Output::Start { id, invocation } => runner.start(id, invocation),
                 fencing::Output::Kill(id) => runner.kill(&id),
                 fencing::Output::Attempted(attempt) => return attempt,
-                fencing::Output::Checked(_) => {}
+                fencing::Output::Checked(_) | fencing::Output::LockedOut(_) => {}
                 other @ (fencing::Output::SwitchedOn(_) | fencing::Output::CalledOff(_)) => {
                     panic!("unexpected: {other:?}")
                 }

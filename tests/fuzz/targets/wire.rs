@@ -149,6 +149,7 @@ fn arbiter_examples() -> Vec<Vec<u8>> {
     let ring = RingId { number: 300, representative: node("alpha") };
     let hello = NodeHello { cluster: "shop".to_owned(), node: node("alpha"), incarnation: Incarnation(7) };
     let report = ViewReport {
+        work: (0, 0),
         ring: ring.clone(),
         members: [node("alpha"), node("beta")].into(),
         blank: [node("beta")].into(),

@@ -129,6 +129,7 @@ impl World {
         let (stored, blank) = (node.stored, BTreeSet::new());
         if let (Some(_), Some((ring, members))) = (node.seat, node.installed.clone()) {
             node.up.push_back(ViewReport {
+                work: (0, 0),
                 ring,
                 members,
                 blank,

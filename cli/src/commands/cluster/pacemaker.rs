@@ -92,6 +92,10 @@ fn query_cib() -> Result<(String, Situation), Failure> {
 pub(super) fn expect_replaceable(new: Option<&Config>) -> Result<(), Failure> {
     let (text, old) = query_cib()?;
     obstacle::check(&old, &obstacle::list_processes(), new)?;
+    if let Some(new) = new {
+        let key = std::fs::read_to_string(obstacle::KEY_FILE).unwrap_or_default();
+        obstacle::check_key(new, key.trim())?;
+    }
     new.map_or(Ok(()), |new| obstacle::check_current(&text, new))
 }
 

@@ -10,16 +10,15 @@ use std::time::Duration;
 /// Assumed response time of a fence device that has not replied to a check yet.
 const ASSUMED_RESPONSE_TIME: Duration = Duration::from_secs(3);
 
-/// Importance of a node: sum of the priorities of its running resources, their number, and finally its name.
-type NodeRank<'n> = (i64, usize, Reverse<&'n NodeId>);
-
 impl Cluster<'_> {
-    fn node_rank<'n>(self, node: &'n NodeId) -> NodeRank<'n> {
-        let histories = self.nodes.get(node).into_iter().flat_map(|status| &status.resources);
+    /// Returns the importance of nodes: the sum of the priorities of their instances, and then their number. A promoted
+    /// instance has one point more.
+    pub fn work_of<'n>(self, nodes: impl IntoIterator<Item = &'n NodeId>) -> (i64, usize) {
+        let histories = nodes.into_iter().filter_map(|node| self.nodes.get(node)).flat_map(|status| &status.resources);
         let running = histories.filter(|(_, history)| history.activity() != Activity::Inactive);
         let priorities: Vec<i64> =
             running.map(|(id, history)| self.priority(id) + i64::from(history.is_promoted())).collect();
-        (priorities.iter().sum(), priorities.len(), Reverse(node))
+        (priorities.iter().sum(), priorities.len())
     }
 
     /// Returns the priority of the resource, or of the nearest enclosing resource that has one.
@@ -39,10 +38,8 @@ impl Fencing<'_> {
         let others: Vec<&NodeId> =
             self.cluster.config.ring_nodes().map(|node| &node.name).filter(|node| *node != target).collect();
         let [own] = others[..] else { return Duration::ZERO };
-        if !is_lost
-            || !self.cluster.config.quorum.two_node
-            || self.cluster.node_rank(own) > self.cluster.node_rank(target)
-        {
+        let rank = |node| (self.cluster.work_of([node]), Reverse(node));
+        if !is_lost || !self.cluster.config.quorum.two_node || rank(own) > rank(target) {
             return Duration::ZERO;
         }
         let set = self.cluster.config.properties.priority_fencing_delay;

@@ -41,6 +41,7 @@ impl FencingStatus {
         let due =
             due.filter(move |(node, it)| self.is_switching_on(node) && (context.quorate || it.view == context.view));
         due.map(|(node, it)| OnCall {
+            needs_access: false,
             node: node.clone(),
             device: it.devices[0].clone(),
             number: it.failed_calls,
@@ -141,7 +142,7 @@ impl FencingMut<'_> {
 
     /// Records the result of a call. After a failure, the other devices come first.
     pub(crate) fn record_power_on(&mut self, attempt: &OnAttempt) -> Option<ChangeNews> {
-        let OnCall { node, device, number, purpose } = &attempt.call;
+        let OnCall { node, device, number, purpose, .. } = &attempt.call;
         let due = self.status.power_on.get_mut(node)?;
         if (OnPurpose::Power(due.request), &due.devices[0], due.failed_calls) != (*purpose, device, *number) {
             return None;

@@ -255,6 +255,7 @@ impl Cib {
     /// Drops replies of fence devices that the new file changes, and entries of watchdogs that have to be armed again
     /// for it.
     pub(crate) fn drop_outdated_answers(&mut self, before: &Config) {
+        self.fencing_mut().drop_outdated_unfencings(before);
         let (devices, nodes) = (&self.config.devices, &self.config.nodes);
         // A node that still reads the old disks does not see messages on the new ones.
         let rule = |config: &Config, node: &NodeId| (watchdog::watchdog_of(config, node), sbd::slot_of(config, node));

@@ -3,11 +3,17 @@
 //! Such a device does not control power. It blocks a port or the access to a disk, which must be enabled again after
 //! the node has joined. The scheduler decides when: after resources that must stop have stopped, and before resources
 //! that need the access start. While unfencing fails, the node is not used, so that nothing waits for it.
+//!
+//! The host still runs after its fencing, and an idle mount would write from its old cache. So a node that may run
+//! services never gets an access back: its unfencing fails unless it still has it. It is then emptied like any node
+//! whose unfencing fails, and a later attempt succeeds.
 
 use crate::{ChangeNews, Fencing, FencingMut};
-use config::{Device, DeviceId, NodeId};
+use config::{Config, Device, DeviceId, NodeId, Requires, ResourceId};
 use fencing::{OnAttempt, OnCall, OnPurpose, Unfencing, UnfencingMode};
 use membership::Incarnation;
+use std::collections::BTreeSet;
+use std::time::Duration;
 
 impl<'c> Fencing<'c> {
     /// Returns a fence agent of the cluster file for which no member has reported metadata, or that it cannot be read.
@@ -55,9 +61,32 @@ impl<'c> Fencing<'c> {
                 .online_incarnation(node)
                 .filter(|incarnation| *incarnation == unfencing.incarnation)?;
             let (node, device, number) = (node.clone(), device.clone(), unfencing.failed_attempts);
-            Some((OnCall { node, device, number, purpose: OnPurpose::Unfencing(incarnation) }, automatic_on))
+            let needs_access = self.possible_writers(&node).next().is_some();
+            Some((
+                OnCall { node, device, number, purpose: OnPurpose::Unfencing(incarnation), needs_access },
+                automatic_on,
+            ))
         });
         entries.collect()
+    }
+
+    /// Returns the instances that may run on a node, and need its access.
+    pub fn possible_writers(self, node: &NodeId) -> impl Iterator<Item = &'c ResourceId> + use<'c> {
+        let definitions = self.cluster.definitions;
+        let needs_access = move |id: &ResourceId| {
+            let chain = definitions.enclosing_chain(id.base_name());
+            let values = definitions.possible_values(&chain, |meta| meta.requires);
+            values.into_iter().any(|it| it.is_none_or(|it| it == Requires::Unfencing))
+        };
+        let histories = self.cluster.nodes.get(node).into_iter().flat_map(|it| &it.resources);
+        histories.filter(move |(id, history)| history.may_run() && needs_access(id)).map(|(id, _)| id)
+    }
+
+    /// Returns the devices that have unfenced the present incarnation of a node.
+    #[must_use]
+    pub fn unfenced_by(self, node: &NodeId) -> BTreeSet<DeviceId> {
+        let unfencing = self.current_unfencing(node).filter(|_| self.cluster.config.properties.fencing_enabled);
+        unfencing.map(|it| it.done.clone()).unwrap_or_default()
     }
 
     /// Returns the first device that must unfence the member and has not done so yet.
@@ -106,6 +135,40 @@ impl FencingMut<'_> {
         Some(ChangeNews::Unfencing(node.clone()))
     }
 
+    /// Records that a node has lost an access, as a failed attempt to unfence it.
+    pub(crate) fn record_lock_out(
+        &mut self,
+        node: &NodeId,
+        incarnation: Incarnation,
+        device: &DeviceId,
+    ) -> Option<ChangeNews> {
+        let known = self.status.unfencing.get_mut(node).filter(|it| it.incarnation == incarnation)?;
+        let (device, number) = (known.done.take(device)?, known.failed_attempts);
+        let result = Err(fencing::describe_lost_access(&device));
+        let call = OnCall {
+            node: node.clone(),
+            device,
+            number,
+            purpose: OnPurpose::Unfencing(incarnation),
+            needs_access: true,
+        };
+        self.record_unfencing_attempt(
+            &OnAttempt { call, by: node.clone(), result, elapsed: Duration::ZERO },
+            incarnation,
+        )
+    }
+
+    /// Forgets the errors of devices that a new cluster file has changed, and the access that they gave with another
+    /// key or for other disks.
+    pub(crate) fn drop_outdated_unfencings(&mut self, before: &Config) {
+        let devices = &self.cluster.config.devices;
+        for (node, unfencing) in self.status.unfencing.iter_mut().filter(|_| *devices != before.devices) {
+            let access = |it: &Device| (it.plugs.get(node).cloned(), it.parameter(&["devices"]).map(str::to_owned));
+            unfencing.done.retain(|name| devices.get(name).map(access) == before.devices.get(name).map(access));
+            (unfencing.failed_attempts, unfencing.last_failure) = (0, None);
+        }
+    }
+
     /// Records the result of an unfencing attempt.
     pub(crate) fn record_unfencing_attempt(
         &mut self,
@@ -144,7 +207,13 @@ mod tests {
 
     fn attempt(number: u32, result: Result<(), String>) -> CibChange {
         let (node, device) = (node("alpha"), DeviceId::new("pdu").unwrap());
-        let call = OnCall { node: node.clone(), device, number, purpose: OnPurpose::Unfencing(Incarnation(1)) };
+        let call = OnCall {
+            node: node.clone(),
+            device,
+            number,
+            purpose: OnPurpose::Unfencing(Incarnation(1)),
+            needs_access: false,
+        };
         CibChange::Device(DeviceChange::SwitchedOn(OnAttempt { call, by: node, result, elapsed: Duration::ZERO }))
     }
 

@@ -284,6 +284,9 @@ impl Explainer<'_, '_> {
             NodeTrouble::Standby | NodeTrouble::StandbyForFailure | NodeTrouble::Maintenance => {
                 Some(self.end_standby(node))
             }
+            NodeTrouble::UnfencingFailed => {
+                Some(Remedy::new("paceline fencing status".to_owned(), "shows the error of the device".to_owned()))
+            }
             NodeTrouble::Unclean | NodeTrouble::Offline | NodeTrouble::Leaving | NodeTrouble::Joining => None,
         };
         let because = Reason::Unusable { node: here.name.clone(), trouble }.to_string();

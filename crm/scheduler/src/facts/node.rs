@@ -5,6 +5,9 @@ use crate::reason::Reason;
 use config::Score;
 use std::collections::BTreeMap;
 
+/// Attribute of a node that is in standby because its unfencing has failed.
+pub const UNFENCING_FAILED: &str = "#unfencing-failed";
+
 /// A node and its current state.
 #[derive(Clone, Debug)]
 pub struct Node {

@@ -125,6 +125,7 @@ impl fmt::Display for NodeTrouble {
             NodeTrouble::Unclean => "is unclean: its state is unknown, and it must be fenced",
             NodeTrouble::Offline => "is offline",
             NodeTrouble::Leaving => "is shutting down",
+            NodeTrouble::UnfencingFailed => "is locked out: its unfencing failed",
             NodeTrouble::Standby => "is in standby",
             NodeTrouble::StandbyForFailure => "is in standby because of a failure",
             NodeTrouble::Maintenance => "is in maintenance mode",

@@ -87,6 +87,7 @@ impl LocalFencer {
         let situation = Situation {
             open: open.collect(),
             on_calls: on_calls.map(|(call, _)| call).collect(),
+            unfenced_by: cib.fencing().unfenced_by(&member.me),
             candidates: if may_fence { members } else { Vec::new() },
             online: cib
                 .status
@@ -178,6 +179,10 @@ pub(crate) fn on_output(member: &mut Member, now: Moment, output: fencing::Outpu
         }
         fencing::Output::CalledOff(report) => {
             member.controller.submit_change(CibChange::Device(DeviceChange::CalledOff(report)));
+        }
+        fencing::Output::LockedOut(device) => {
+            let change = DeviceChange::LockedOut(member.me.clone(), member.controller.incarnation(), device);
+            member.controller.submit_change(CibChange::Device(change));
         }
         fencing::Output::Checked(check) => {
             member.controller.submit_change(CibChange::Checked { check, wall_ms: now.wall_ms });

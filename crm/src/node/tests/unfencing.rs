@@ -59,3 +59,16 @@ fn nobody_waits_for_a_node_whose_device_refuses() {
     cluster.pass(Duration::from_secs(60));
     assert_eq!(cluster.place("web").as_deref(), Some("gamma"), "{}", cluster.last_events(40));
 }
+
+#[test]
+fn a_node_that_has_lost_its_access_stops_its_services_before_it_gets_it_back() {
+    let mut cluster = cluster();
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(5));
+    cluster.events.clear();
+    cluster.foreign_plugs.insert("gamma".to_owned());
+    cluster.pass(Duration::from_secs(40));
+    let at = |text: &str| cluster.events.iter().position(|(_, event)| event.text.contains(text)).expect(text);
+    assert!(at("it has no key or access on pdu") < at("stop web on gamma: ok"), "{}", cluster.last_events(60));
+    assert!(at("stop web on gamma: ok") < at("gamma was unfenced by pdu"), "{}", cluster.last_events(60));
+}

@@ -69,6 +69,8 @@ pub(super) struct Snapshot {
     pub(super) reports: BTreeMap<NodeId, Report>,
     /// All other nodes that can run an instance.
     pub(super) nodes: Nodes,
+    /// Site of each node, as the name and value of the attribute in `spread`; empty without that option.
+    pub(super) sites: Sites,
     /// Addresses of these nodes, and of this one.
     pub(super) hosts: Vec<String>,
     /// `true` if an operator has forced the promotion of this instance.
@@ -77,7 +79,15 @@ pub(super) struct Snapshot {
     pub(super) of_primary: OfPrimary,
 }
 
+/// Description of the site or rack of each node.
+type Sites = BTreeMap<NodeId, String>;
+
 impl Snapshot {
+    /// Returns `true` if `spread` regards two nodes as being lost together.
+    pub(super) fn are_neighbours(&self, one: &NodeId, other: &NodeId) -> bool {
+        self.sites.get(one).is_some_and(|site| self.sites.get(other) == Some(site))
+    }
+
     /// Returns the record and the address of the primary, if it runs on another node.
     pub(super) fn primary(&self) -> Option<(&Record, &Endpoint)> {
         let record = self.record.as_ref()?;
@@ -92,8 +102,8 @@ pub(super) struct Peers {
     client: Option<Client>,
     /// Temporary attributes of this node at the last read.
     own: BTreeMap<String, String>,
-    /// Text of the cluster file at the last read, and its members.
-    file: (String, Members),
+    /// Text of the cluster file at the last read, its members, and their sites.
+    file: (String, Members, Sites),
 }
 
 /// Addresses of each node that can run an instance.
@@ -160,10 +170,14 @@ impl Peers {
         let name = self.attribute_name(REPLICATION);
         let text = self.call(Client::request_config_text)?.0;
         if text != self.file.0 {
-            let members = members_in(
-                &config::parse_stored(&text).config.ok_or(Error::of_cluster("cannot read the cluster file"))?,
-            );
-            self.file = (text, members);
+            let config = config::parse_stored(&text).config.ok_or(Error::of_cluster("cannot read the cluster file"))?;
+            let mut sites = Sites::new();
+            if config.written.resources.iter().any(|it| !config.written.spread_attributes(it).is_empty()) {
+                // After a rename, the resource has another name than its service.
+                let summary = self.call(Client::request_status)?;
+                sites = config.sites_of(self.own_row(&summary).map_or(self.name.as_str(), |it| it.name.as_str()));
+            }
+            self.file = (text, members_in(&config), sites);
         }
         let record: Option<Record> = parse(permanent.cluster.get(&name));
         let primary =
@@ -180,6 +194,7 @@ impl Peers {
             reports: reports_in(&nodes, &name, &self.file.1),
             is_forced: self.own.get(&self.attribute_name(FORCE_PROMOTION)).is_some_and(|value| value == "true"),
             nodes: self.file.1.keys().filter(|it| **it != self.node).cloned().collect(),
+            sites: self.file.2.clone(),
             hosts: self.file.1.values().flatten().cloned().collect(),
         })
     }

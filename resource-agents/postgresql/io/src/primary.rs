@@ -9,7 +9,9 @@ use super::server::Replicating;
 use super::supervisor::{GRACE, Instance};
 use super::{Error, Result, server};
 use api::replication::{DatabaseRisk, Lags, ReplicationState};
+use config::NodeId;
 use postgresql::{LocalSlots, Lsn, Nodes, Position, Progress, SCORE, Slots, Step, Synchronous};
+use std::collections::BTreeMap;
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
@@ -33,6 +35,8 @@ pub(super) struct Primary {
     last_end: Lsn,
     /// Last time at which a standby could confirm writes.
     replicated: Instant,
+    /// Last time at which the loss of its site would not have stopped the database.
+    spread: Instant,
     lags: Lags,
     /// `true` if the server has replied in the last step.
     pub(super) has_replied: bool,
@@ -56,6 +60,7 @@ impl Primary {
             start,
             last_end: start.lsn,
             replicated: Instant::now(),
+            spread: Instant::now(),
             lags: Lags::new(),
             has_replied: false,
             has_taken_over: false,
@@ -103,6 +108,12 @@ impl Primary {
             ),
         };
         it.set_state(state, problem);
+        let is_near = |node: &NodeId| it.cluster.are_neighbours(&it.settings.node, node);
+        if !self.synchronous.record.standbys.iter().any(is_near) || it.cluster.sites.keys().all(is_near) {
+            self.spread = Instant::now();
+        } else if let Some(site) = it.cluster.sites.get(&it.settings.node).filter(|_| self.spread.elapsed() > GRACE) {
+            it.report.replication.risks.push(DatabaseRisk::OneSite { site: site.clone() });
+        }
         let lost = list_names(self.lost_slots.0.keys()).filter(|_| self.has_taken_over);
         let risks =
             self.archiving.iter().flat_map(Archiving::risks).chain(archived.err().map(|_| DatabaseRisk::ArchiverFails));
@@ -215,12 +226,18 @@ impl Primary {
             // The connection to a lost host remains for seconds. If only its daemon restarts, the standby keeps up.
             (it.cluster.reports.contains_key(node) || flushed >= last_end).then(|| (node.clone(), flushed))
         });
+        let mut streaming = BTreeMap::from_iter(streaming);
+        // A write that only a neighbour has confirmed would be lost with the site.
+        let is_distant = |node: &NodeId| !it.cluster.are_neighbours(&it.settings.node, node);
+        if streaming.keys().any(is_distant) {
+            streaming.retain(|node, _| is_distant(node));
+        }
         Progress {
             is_applied: state.overridden.is_empty()
                 && state.standby_names == server::standby_names(configured)
                 && state.senders.iter().all(|it| !it.may_confirm || configured.contains(it.name.as_str())),
             end: state.lsn,
-            streaming: streaming.collect(),
+            streaming,
         }
     }
 }

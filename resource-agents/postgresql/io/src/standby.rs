@@ -119,8 +119,11 @@ impl Standby {
         let is_starting = matches!(self.phase, Phase::Starting(_)) && self.setback.is_none();
         let start = if is_starting { "is not ready" } else { "does not replicate" };
         let mut problem = result.as_ref().err().map(|why| format!("{start}: {}", why.describe(&it.settings.name)));
-        let mut is_eligible =
-            Some(it.cluster.record.as_ref().is_some_and(|record| record.standbys.contains(&it.settings.node)));
+        let mut is_eligible = Some(it.cluster.record.as_ref().is_some_and(|record| {
+            // A neighbour of the primary confirms nothing, but its promotion fetches what it lacks.
+            let is_near = is_streaming && it.cluster.are_neighbours(&record.primary, &it.settings.node);
+            record.standbys.contains(&it.settings.node) || is_near && !record.standbys.is_empty()
+        }));
         if !has_leader && self.must_report(it) {
             let report = |why: Error| problem = problem.take().filter(|_| !is_starting).or(Some(why.to_string()));
             let is_complete = self.compare(it).map_err(report) == Ok(true);

@@ -16,6 +16,9 @@ const CLIENTS: [&str; 3] = ["dlm_controld", "clvmd", "boothd"];
 /// Attribute that booth adds to its tickets.
 const BOOTH_ATTRIBUTE: &str = "expires";
 
+/// File in which `fence_scsi` keeps the key of this host.
+pub(super) const KEY_FILE: &str = "/var/run/cluster.key";
+
 /// Commands that stop a resource in Pacemaker.
 const STOP: &str = "crm_resource -r NAME --meta -p target-role -v Stopped; crm_resource --wait";
 
@@ -72,6 +75,18 @@ pub(super) fn check(old: &Situation, processes: &[String], new: Option<&Config>)
             format!("{} runs, but the cluster file has no resource with this name", without_instance(&it.id))
         }),
         &format!("add it to the cluster file, or stop it: {STOP}"),
+    )
+}
+
+/// Fails if no node has the `key` that `fence_scsi` has registered for this host.
+pub(super) fn check_key(new: &Config, key: &str) -> Result<(), Failure> {
+    let devices = new.devices.values().filter(|it| it.agent == config::FENCE_SCSI && !key.is_empty());
+    let others = devices.filter(|it| !it.has_fixed_host() && it.parameter(&["key"]).is_none());
+    refuse(
+        others.filter(|it| it.plugs.values().all(|it| it != key)).map(|it| {
+            format!("this host has the key {key} on the disks of {}, but the cluster file lacks it", it.name)
+        }),
+        &format!("write the content of {KEY_FILE} of each host into the device: nodes = {{ NODE = \"KEY\", ... }}"),
     )
 }
 

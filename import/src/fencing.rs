@@ -179,8 +179,8 @@ fn convert_device(
     Ok(device)
 }
 
-/// Writes the keys that `fence_scsi` has derived from the order of the nodes in Corosync, which is usually that of their
-/// ids. `name` is that of the cluster, if the CIB has none.
+/// Writes the keys that `fence_scsi` has derived from the order of the nodes in Corosync, which is usually that of
+/// their ids. `name` is that of the cluster, if the CIB has none.
 pub(crate) fn keep_keys(configuration: &Configuration, name: &str, devices: &mut [Device]) {
     let name = configuration.properties.iter().find_map(|set| set.values.cluster_name.as_deref()).unwrap_or(name);
     let mut members = Vec::from_iter(configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member));

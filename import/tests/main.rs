@@ -282,7 +282,7 @@ fn the_keys_of_fence_scsi_stay_those_of_corosync() {
     let keys = |option: &str| {
         let cib = format!(
             "<cib><configuration><nodes><node id='7' uname='alpha'/><node id='2' uname='beta'/></nodes><resources>\
-             <primitive id='disk' class='stonith' type='fence_scsi'><instance_attributes id='p'>\
+             <primitive id='disk' class=\"stonith\" type='fence_scsi'><instance_attributes id='p'>\
              <nvpair id='d' name='devices' value='/dev/sdb'/>{option}</instance_attributes></primitive>\
              </resources></configuration></cib>"
         );

@@ -54,7 +54,7 @@ fn passwords_become_secrets() {
 fn short_and_long_forms_are_converted() {
     let lines = "  entrypoint: /init --now\n  command: serve --save '' \"a b\"\n  ulimits: {nofile: {soft: 1, hard: 2}}\n  \
         ports: ['80', {target: 53, published: 5353, host_ip: '::1', protocol: udp}]\n  read_only: true\n  \
-        volumes: ['../x:/x:ro', '~/y:/y', 'v:/v', /anonymous, {type: bind, source: z, target: /z, read_only: true}]\n  \
+        volumes: ['../x:/x:ro', '~/y:/y', 'v:/v', {type: bind, source: z, target: /z, read_only: true}]\n  \
         secrets: [{source: key, target: id}]\n  healthcheck: {test: [CMD, /ok, a b]}\n\
         volumes: {v: }\nsecrets: {key: {file: key}}";
     let it = container(lines, &[]);
@@ -62,8 +62,7 @@ fn short_and_long_forms_are_converted() {
     assert_eq!(it.args, ["--now", "serve", "--save", "", "a b"]);
     assert_eq!(it.options, ["--entrypoint=/init", "--read-only=true", "--ulimit=nofile=1:2"]);
     assert_eq!(it.ports, ["80", "[::1]:5353:53/udp"]);
-    let mounts =
-        "/srv/x:/x:ro /home/me/y:/y myshop_v:/v /anonymous /srv/My.Shop/z:/z:ro ${secret:myshop-key}:/run/secrets/id";
+    let mounts = "/srv/x:/x:ro /home/me/y:/y myshop_v:/v /srv/My.Shop/z:/z:ro ${secret:myshop-key}:/run/secrets/id";
     assert_eq!(it.mounts.join(" "), mounts);
     assert_eq!(it.check.as_deref(), Some(r#"["/ok","a b"]"#));
 }

@@ -158,25 +158,24 @@ fn wait_for_quorum_loss(sandbox: &Sandbox, node: &str) -> Result<Value, String> 
     })
 }
 
-/// In a partition both nodes reach the arbiter: one keeps quorum, the other stops its services without being fenced.
+/// In a partition both nodes reach the arbiter: the one with the service keeps quorum, although its name is last.
 pub fn partition() -> Result<(), String> {
     with_vote(&mut Arbiter::new("partition")?, |arbiter, sandbox| {
         sandbox.wait_for_status("alpha", "web on beta", |_| {
             sandbox.running_node("web").is_ok_and(|holder| holder == "beta")
         })?;
-        sandbox.break_fencing("beta")?;
+        sandbox.break_fencing("alpha")?;
         let mark = watch::now_ms();
         sandbox.sandbox("cut", "beta")?;
-        wait_for_quorum_loss(sandbox, "beta")?;
-        wait_for_vote(sandbox, "alpha")?;
-        sandbox.wait_for_status("beta", "web stopped on beta", |_| sandbox.running_nodes("web").is_empty())?;
-        arbiter.until("the reason why beta has no quorum", |status| {
-            last_reply(status, "beta").contains("denied: the votes belong to ring")
+        wait_for_quorum_loss(sandbox, "alpha")?;
+        wait_for_vote(sandbox, "beta")?;
+        arbiter.until("the reason why alpha has no quorum", |status| {
+            last_reply(status, "alpha").contains("denied: the votes belong to ring")
         })?;
-        sandbox.repair_fencing("beta")?;
-        sandbox.wait_for_event("alpha", mark, &["beta is confirmed off"])?;
-        sandbox.wait_for_status("alpha", "web on alpha", |_| {
-            sandbox.running_node("web").is_ok_and(|holder| holder == "alpha")
+        sandbox.repair_fencing("alpha")?;
+        sandbox.wait_for_event("beta", mark, &["alpha is confirmed off"])?;
+        sandbox.wait_for_status("beta", "web on beta", |_| {
+            sandbox.running_node("web").is_ok_and(|holder| holder == "beta")
         })?;
         sandbox.sandbox("heal", "beta")?;
         sandbox.wait_for_status("beta", "both nodes", |status| {

@@ -24,9 +24,9 @@ far-dog = { agent = "watchdog", nodes = ["far"], params.device = "@DIRECTORY@/fa
 /// Moves the hosts of the second site to another switch, in the namespace of the first one. The client, which also has
 /// the arbiter, gets a cable to each. Frames between the two pass `delay.py`.
 const NETWORK: &str = r#"ip link add br1 up type bridge stp_state 0 forward_delay 0
-ip link set $0-gamma master br1; ip link set $0-far master br1; ip link set $0-client nomaster
+ip link set "$0-gamma" master br1; ip link set "$0-far" master br1; ip link set "$0-client" nomaster
 for tap in east west third; do ip tuntap add dev $tap mode tap; ip link set $tap up; done
-ip link set east master br0; ip link set west master br1
+ip link set "east" master br0; ip link set "west" master br1
 ip link add br2 up type bridge stp_state 0 forward_delay 0
 ip link set third master br2; ip link set $0-client master br2"#;
 

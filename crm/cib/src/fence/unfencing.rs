@@ -159,14 +159,17 @@ impl FencingMut<'_> {
     }
 
     /// Forgets the errors of devices that a new cluster file has changed, and the access that they gave with another
-    /// key or for other disks.
+    /// key or for other disks. The scheduler then stops the services before it asks for the new access.
     pub(crate) fn drop_outdated_unfencings(&mut self, before: &Config) {
         let devices = &self.cluster.config.devices;
-        for (node, unfencing) in self.status.unfencing.iter_mut().filter(|_| *devices != before.devices) {
-            let access = |it: &Device| (it.plugs.get(node).cloned(), it.parameter(&["devices"]).map(str::to_owned));
-            unfencing.done.retain(|name| devices.get(name).map(access) == before.devices.get(name).map(access));
-            (unfencing.failed_attempts, unfencing.last_failure) = (0, None);
+        if *devices == before.devices {
+            return;
         }
+        self.status.unfencing.retain(|node, unfencing| {
+            let access = |it: &Device| (it.plugs.get(node).cloned(), it.parameter(&["devices"]).map(str::to_owned));
+            (unfencing.failed_attempts, unfencing.last_failure) = (0, None);
+            unfencing.done.iter().all(|name| devices.get(name).map(access) == before.devices.get(name).map(access))
+        });
     }
 
     /// Records the result of an unfencing attempt.

@@ -175,20 +175,18 @@ impl Cib {
         if self.fencing_mut().confirm_self_reset(name, &own.boot) {
             turns.push(MemberChange::Tested(name.clone()));
         }
-        // A device that unfences leaves the host running, with all that its last daemon knew.
-        let unfences = |it: &Device| self.status.fencing.agents.get(&it.agent).is_some_and(Option::is_some);
-        let may_have_survived = self.config.devices.values().any(|it| it.plugs.contains_key(name) && unfences(it));
-        let left = own.resources.iter().filter(|(_, history)| may_have_survived && history.may_run());
-        let left = Vec::from_iter(
-            left.map(|(id, _)| id.clone()).filter(|id| self.config.resources.contains_key(id.base_name())),
-        );
+        // A device that unfences leaves the host running, with all that its last daemon knew. If all daemons have
+        // restarted, the metadata of the agents is still unknown.
+        let may_unfence = |it: &Device| self.status.fencing.agents.get(&it.agent).is_none_or(Option::is_some);
+        let has_survived = own.resources.values().any(History::may_run)
+            && self.config.devices.values().any(|it| it.plugs.contains_key(name) && may_unfence(it));
         let node = self.status.nodes.get_mut(name).expect("taken from its keys");
         let now = NodeState::Online { incarnation };
         let stayed = node.state == now;
         let same_incarnation = stayed || node.state == NodeState::Lost { incarnation };
-        let (was_fenced, has_services) =
-            (node.state == NodeState::Offline && node.was_fenced, own.has_active_service() || !left.is_empty());
-        if node.state == NodeState::Offline {
+        let was_fenced = node.state == NodeState::Offline && (node.was_fenced || has_survived);
+        let has_services = own.has_active_service() || has_survived;
+        if node.state == NodeState::Offline && !has_survived {
             own.drop_last_known();
         }
         // Only the daemon has restarted: the host still knows its services.
@@ -200,7 +198,6 @@ impl Cib {
         node.last_probes = own.last_probes.filter(|_| own.leaving);
         (node.attributes, node.dampened) = (own.attributes, own.dampened);
         node.resources = own.resources;
-        left.iter().filter(|_| was_fenced).for_each(|id| node.require_probe(id));
         node.recheck_arrivals(since);
         if !same_incarnation {
             self.status.fenced_for.restore_failures(&mut self.status.nodes, name);

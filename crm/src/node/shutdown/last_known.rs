@@ -2,7 +2,7 @@
 
 use crate::node::{Effect, Member};
 use api::{Attribute, AttributeTarget};
-use cib::{ChangeNews, History, LastKnown, NodeStatus, ResourceMap, ServiceNames};
+use cib::{ChangeNews, History, LastKnown, NodeState, NodeStatus, ResourceMap, ServiceNames};
 
 /// Status in the last [`Effect::Remember`].
 #[derive(Debug)]
@@ -43,7 +43,19 @@ impl Remembered {
     /// Keeps what the next incarnation of this daemon needs to know.
     pub(crate) fn remember_status(&mut self, member: &mut Member) {
         let (cib, absent) = (member.cib(), NodeStatus::default());
-        let (own, names) = (cib.status.nodes.get(&member.me).unwrap_or(&absent), &cib.durable.service_names);
+        let own = cib.status.nodes.get(&member.me).unwrap_or(&absent);
+        // Its own fencing has emptied the status of this node, but has not stopped its services.
+        let is_fenced = own.state == NodeState::Offline && own.was_fenced;
+        let node = if is_fenced { self.known.node.clone() } else { self.follow(own, &cib.durable.service_names) };
+        let known = LastKnown { node, evidence: member.controller.evidence() };
+        if known != self.known {
+            self.known.clone_from(&known);
+            member.effects.push(Effect::Remember(Box::new(known)));
+        }
+    }
+
+    /// Returns [`NodeStatus::last_known`] of `own` with the names of services, from the histories that have changed.
+    fn follow(&mut self, own: &NodeStatus, names: &ServiceNames) -> NodeStatus {
         let source = self.source.replace((own.resources.clone(), names.clone())).filter(|(_, old)| old == names);
         let (seen, mut services) =
             source.map(|(seen, _)| (seen, self.known.node.resources.clone())).unwrap_or_default();
@@ -54,11 +66,7 @@ impl Remembered {
                 services.set(&service, history);
             }
         }
-        let known = LastKnown { node: own.last_known_with(services), evidence: member.controller.evidence() };
-        if known != self.known {
-            self.known.clone_from(&known);
-            member.effects.push(Effect::Remember(Box::new(known)));
-        }
+        own.last_known_with(services)
     }
 
     /// Returns `true` if the updates have led to the same services as a new calculation.

@@ -1,6 +1,7 @@
 //! Tests for unfencing in a whole cluster.
 
 use super::cluster::{Cluster, file, node, service};
+use api::control::ControlRequest;
 use api::event::EventKind;
 use std::time::Duration;
 
@@ -8,7 +9,7 @@ const THREE: &[&str] = &["alpha", "beta", "gamma"];
 
 /// Metadata of a fence agent that opens and closes switch ports.
 const PORT: &str = "<resource-agent name=\"fence_pdu\"><actions><action name=\"on\" automatic=\"1\"/><action \
-                    name=\"off\"/></actions></resource-agent>";
+                    name=\"off\"/><action name=\"status\"/></actions></resource-agent>";
 
 fn cluster() -> Cluster {
     let text = service("web") + "prefer = { gamma = 100 }\nstickiness = 0\n";
@@ -71,4 +72,31 @@ fn a_node_that_has_lost_its_access_stops_its_services_before_it_gets_it_back() {
     let at = |text: &str| cluster.events.iter().position(|(_, event)| event.text.contains(text)).expect(text);
     assert!(at("it has no key or access on pdu") < at("stop web on gamma: ok"), "{}", cluster.last_events(60));
     assert!(at("stop web on gamma: ok") < at("gamma was unfenced by pdu"), "{}", cluster.last_events(60));
+}
+
+#[test]
+fn a_fenced_host_is_emptied_before_it_gets_its_access_back() {
+    for restarts_all in [false, true] {
+        let mut cluster = cluster();
+        cluster.join(&[THREE]);
+        cluster.pass(Duration::from_secs(5));
+        // The device leaves the host running, and its daemon learns of its own fencing.
+        cluster.foreign_plugs.insert("gamma".to_owned());
+        cluster.is_deceived = true;
+        cluster.request("beta", ControlRequest::Fence { node: node("gamma"), purpose: Default::default() });
+        cluster.settle();
+        cluster.kill_daemon("gamma");
+        cluster.join(&[&["alpha", "beta"]]);
+        cluster.pass(Duration::from_secs(5));
+        cluster.events.clear();
+        if restarts_all {
+            ["alpha", "beta"].iter().for_each(|name| cluster.kill_daemon(name));
+            cluster.boot_all();
+        } else {
+            cluster.rejoin("gamma");
+        }
+        cluster.pass(Duration::from_secs(40));
+        let at = |text: &str| cluster.events.iter().position(|(_, event)| event.text.contains(text)).expect(text);
+        assert!(at("stop web on gamma: ok") < at("gamma was unfenced by pdu"), "{}", cluster.last_events(80));
+    }
 }

@@ -137,6 +137,8 @@ fn values(section: &Section, option: &Opt) -> Option<[String; 2]> {
         }
         (_, "tie-breaker" | "auto-tie-breaker") => return text("alpha", "beta"),
         (_, "template") => return text("one", "two"),
+        (_, "env-files") => return two("[\"/a\"]", "[\"/b\"]"),
+        (_, "mounts") => return two("[\"/etc/a:/a:ro\"]", "[\"/etc/b:/b:ro\"]"),
         ("operations = [{ ... }]", "name") => return text("start", "stop"),
         ("[fencing.NAME]", "plug-parameter") => return text("port", "uuid"),
         ("[[fencing-level]]", "node") => return text("alpha", "beta"),

@@ -120,10 +120,10 @@ impl Sites {
     }
 
     fn lose_each(&mut self) -> Result<(), String> {
-        for fault in ["primary's site cut off", "link cut", "other site cut off", "power cut"] {
+        for fault in ["primary's site isolated", "link cut", "other site isolated", "power cut"] {
             let primary = self.await_primary().and_then(|primary| self.await_writes().map(|()| primary))?;
             let own = usize::from(SITES[1].contains(&primary));
-            let lost = if matches!(fault, "link cut" | "other site cut off") { 1 - own } else { own };
+            let lost = if matches!(fault, "link cut" | "other site isolated") { 1 - own } else { own };
             let (name, count) = (["east", "west"][lost], self.writer.count());
             let promise = self.hosts.paceline(primary, &["check"])?;
             let promise =

@@ -8,7 +8,7 @@ use api::join_names;
 use api::problem::ProblemKind;
 use api::risk::Risk;
 use api::summary::OverrideSummary;
-use cib::{Activity, Cib, History, NodeState};
+use cib::{Activity, Cib, History, NodeState, NodeStatus};
 use config::{Device, NodeId, OnFail, OperationName, ResourceId, format_duration};
 use membership::Quorum;
 use resource_agents::Outcome;
@@ -270,17 +270,36 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
             let text = format!("{id} {runs} on {node}, but is no longer in the cluster file{by_hand}");
             risks.push(Risk::new(ProblemKind::Removed, format!("{id} on {node}"), text));
         }
-        if let Some(why) = cib.fencing().unfencing_error(node).filter(|_| cib.config.nodes.contains_key(node)) {
-            let text = format!("unfencing of {node} failed, so it cannot run resources: {why}");
-            let risk = Risk::new(ProblemKind::Fencing, format!("unfencing of {node}"), text);
-            risks.push(match cib.fencing().possible_writers(node).next() {
-                Some(id) => risk.with_advice(format!(
-                    "It gets no access while {id} may run there. If the cluster cannot stop that, reboot {node}"
-                )),
-                None => risk.with_remedy("The cluster tries again. To check the device", "paceline fencing status"),
-            });
-        }
+        risks.extend(lock_out_risk(cib, node, status).filter(|_| cib.config.nodes.contains_key(node)));
     }
+}
+
+/// Returns the risk of a node that has no access to a disk or port, and does not simply get it next.
+fn lock_out_risk(cib: &Cib, node: &NodeId, status: &NodeStatus) -> Option<Risk> {
+    let fencing = cib.fencing();
+    if status.state == NodeState::Offline && status.was_fenced && fencing.was_locked_out(node) {
+        let risk = Risk::new(ProblemKind::Fencing, node, "it is locked out, but its host may still run services");
+        let advice = format!("Reboot {node}. If its services can still stop, it is enough to run there");
+        return Some(risk.with_remedy(advice, "paceline cluster start"));
+    }
+    let is_stuck = |id: &ResourceId| {
+        let failure = cib.history(node, id).and_then(|it| it.last_failure.as_ref());
+        failure.is_some_and(|it| it.report.name == OperationName::Stop)
+    };
+    let text = match fencing.unfencing_error(node) {
+        Some(why) => format!("unfencing of {node} failed, so it cannot run resources: {why}"),
+        None if !fencing.is_unfenced(node) && fencing.possible_writers(node).any(is_stuck) => {
+            format!("{node} is not unfenced, so it cannot run resources")
+        }
+        None => return None,
+    };
+    let risk = Risk::new(ProblemKind::Fencing, format!("unfencing of {node}"), text);
+    Some(match fencing.possible_writers(node).next() {
+        Some(id) => risk.with_advice(format!(
+            "It gets no access while {id} may run there. If the cluster cannot stop that, reboot {node}"
+        )),
+        None => risk.with_remedy("The cluster tries again. To check the device", "paceline fencing status"),
+    })
 }
 
 fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {

@@ -46,11 +46,15 @@ impl Fencer {
     /// Replaces the calls of this node. Those that are no longer due are killed.
     pub(super) fn update_on_calls(&mut self, now: Instant, calls: Vec<OnCall>, out: &mut Vec<Output>) {
         let ended: Vec<_> = self.switching_on.extract_if(.., |_, state| !calls.contains(&state.call)).collect();
-        for (_, state) in ended {
+        let mut refused = Vec::new();
+        for (node, state) in ended {
+            refused.extend(state.call.needs_access.then_some(node));
             self.cancel_on_call(state.phase, out);
         }
         for call in calls {
-            let pause = if call.number == 0 { Duration::ZERO } else { pause_after(call.number as usize) };
+            // The earlier calls for a node that is empty now did not fail because of the device.
+            let is_first = call.number == 0 || !call.needs_access && refused.contains(&call.node);
+            let pause = if is_first { Duration::ZERO } else { pause_after(call.number as usize) };
             let phase = OnPhase::Pausing { until: now + pause };
             self.switching_on.entry(call.node.clone()).or_insert(OnState { call, phase });
         }

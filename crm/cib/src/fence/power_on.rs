@@ -123,7 +123,9 @@ impl FencingMut<'_> {
         self.cluster.check_node(node)?;
         let levels = self.cluster.config.levels.get(node).into_iter().flatten().rev();
         let is_usable = |name: &&DeviceId| {
-            !self.cluster.config.devices[*name].needs_watchdog() && self.read().barred_because(node, name).is_none()
+            !self.cluster.config.devices[*name].needs_watchdog()
+                && !self.read().locks_out(name)
+                && self.read().barred_because(node, name).is_none()
         };
         let devices: Vec<DeviceId> = levels.flat_map(|level| &level.devices).filter(is_usable).cloned().collect();
         let why = if self.status.open.values().any(|request| request.target == *node) {

@@ -89,6 +89,19 @@ impl<'c> Fencing<'c> {
         unfencing.map(|it| it.done.clone()).unwrap_or_default()
     }
 
+    /// Returns `true` if a device only locks nodes out, and leaves their hosts running.
+    pub(crate) fn locks_out(self, device: &DeviceId) -> bool {
+        let agent = self.cluster.config.devices.get(device).and_then(|it| self.status.agents.get(&it.agent));
+        agent.is_some_and(Option::is_some)
+    }
+
+    /// Returns `true` if the last fencing of a node has only locked it out.
+    #[must_use]
+    pub fn was_locked_out(self, node: &NodeId) -> bool {
+        let last = self.fencings().rfind(|it| it.target == *node && it.result.is_ok());
+        last.is_some_and(|it| it.is_proof() && it.devices.iter().all(|device| self.locks_out(device)))
+    }
+
     /// Returns the first device that must unfence the member and has not done so yet.
     fn blocking_device(self, node: &NodeId) -> Option<(&'c DeviceId, UnfencingMode)> {
         self.cluster.nodes.online_incarnation(node).filter(|_| self.cluster.config.properties.fencing_enabled)?;

@@ -142,7 +142,11 @@ fn has_quorum(member: &Member) -> bool {
 /// Reacts if the cluster has recorded this node as fenced although it runs. `fencing-reaction = "panic"` resets the
 /// host. Otherwise a member stops its daemon, and a node that has just returned only reports an alert.
 pub(crate) fn react_to_fencing(member: &mut Member, now: Moment, is_member: bool) {
-    let reason = "this node was confirmed off but is running: its host was paused, or its fence device is not reliable";
+    let reason = if member.cib().fencing().was_locked_out(&member.me) {
+        "this node was locked out, and its host still runs. Reboot it if its services cannot stop"
+    } else {
+        "this node was confirmed off but is running: its host was paused, or its fence device is not reliable"
+    };
     match member.cib().config.properties.fencing_reaction {
         FencingReaction::Panic => {
             let reason = format!("{reason}; resetting the host (fencing-reaction = \"panic\")");

@@ -1,6 +1,6 @@
 //! Tests for unfencing in a whole cluster.
 
-use super::cluster::{Cluster, file, node, service};
+use super::cluster::{Cluster, file, node, refusal, service};
 use api::control::ControlRequest;
 use api::event::EventKind;
 use std::time::Duration;
@@ -99,4 +99,37 @@ fn a_fenced_host_is_emptied_before_it_gets_its_access_back() {
         let at = |text: &str| cluster.events.iter().position(|(_, event)| event.text.contains(text)).expect(text);
         assert!(at("stop web on gamma: ok") < at("gamma was unfenced by pdu"), "{}", cluster.last_events(80));
     }
+}
+
+#[test]
+fn status_advises_a_reboot_of_a_locked_out_host_that_cannot_stop_its_service() {
+    for on_fail in ["fence", "block"] {
+        let text =
+            format!("prefer = {{ gamma = 100 }}\noperations = [{{ name = \"stop\", on-fail = \"{on_fail}\" }}]\n");
+        let mut cluster = Cluster::described(THREE, &file(THREE, &(service("web") + &text)), PORT);
+        cluster.join(&[THREE]);
+        cluster.pass(Duration::from_secs(5));
+        cluster.foreign_plugs.insert("gamma".to_owned());
+        cluster.failing.insert("stop web on gamma".to_owned());
+        cluster.is_deceived = true;
+        cluster.kill_daemon("gamma");
+        cluster.join(&[&["alpha", "beta"]]);
+        cluster.pass(Duration::from_secs(30));
+        if on_fail == "block" {
+            cluster.rejoin("gamma");
+            cluster.pass(Duration::from_secs(10));
+        }
+        let problems = api::problem::find_problems(&cluster.summary("alpha"), 0);
+        let mut remedies = problems.iter().filter_map(|it| it.remedy.as_ref());
+        assert!(remedies.any(|it| it.advice.to_lowercase().contains("reboot gamma")), "{on_fail}: {problems:#?}");
+    }
+}
+
+#[test]
+fn an_operator_cannot_give_an_access_back() {
+    let mut cluster = cluster();
+    cluster.join(&[THREE]);
+    cluster.run();
+    let refused = refusal(cluster.ask("alpha", ControlRequest::SwitchOn { node: node("gamma") }));
+    assert!(refused.contains("no enabled fence device can do that"), "{refused}");
 }

@@ -14,6 +14,7 @@ mod check;
 mod check_url;
 mod choice;
 mod cluster;
+mod component;
 mod constraint;
 mod cycle;
 mod device;
@@ -64,6 +65,7 @@ pub use change::{describe_rename, diff};
 pub use check::moved_address;
 pub use check_url::CheckUrl;
 pub use cluster::{ACCELERATED_WINDOW, CERTIFICATE_VALIDITY, Cluster, Config, FAST_TOKEN};
+pub use component::{Components, Scope};
 pub use constraint::{
     Colocation, Constraints, Discovery, Location, LocationPreference, LocationRule, LocationScore, LocationSubject,
     LossPolicy, OrderAction, OrderConstraint, OrderKind, ResourceSet, RuleScore, TicketConstraint,

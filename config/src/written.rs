@@ -59,6 +59,10 @@ pub struct Configuration {
     /// `true` if a fence device must unfence nodes before they start resources that require it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unfencing: bool,
+    /// `true` if a tie goes to the node that runs the fewest resources. Pacemaker counts only those that it has
+    /// assigned before.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub counts_running: bool,
     /// Fencing levels from `[[fencing-level]]` tables, or from the fencing topology of a CIB.
     pub fencing_levels: Vec<FencingLevel>,
     /// Timeouts that agents advise for their operations, sorted by agent.

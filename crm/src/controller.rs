@@ -84,6 +84,8 @@ pub(crate) enum ControllerOutput {
     Synced(Vec<MemberChange>),
     /// The quorum decision, or one of its numbers, changed within the view.
     Quorum,
+    /// Parse this cluster file outside the event loop, then call [`Controller::check_asked_file`].
+    Parse(String),
     /// Check that this node can use the ring settings of this cluster file; reply with [`Controller::send_consent`].
     Reserve(Arc<Config>),
     /// The check of ring settings by all members has ended.
@@ -159,6 +161,8 @@ pub(crate) struct SyncedView {
     applied: u64,
     /// Pending check of new ring settings by all members, if any.
     question: Option<InquiryId>,
+    /// Cluster file of that check, while another thread parses it.
+    unchecked: Option<String>,
     /// Remaining work of the DC.
     dc_report: progress::DcReport,
 }

@@ -74,13 +74,14 @@ use report::risks::Risks;
 use report::status_line;
 use resource_agents::UnitGuards;
 use resource_agents::{Executor, InvocationResult};
-use scheduler_request::{Requester, ResultContent};
+use scheduler_request::{FileUse, Requester, ResultContent};
 use shutdown::daemon_restart::{self, DaemonRestarts};
 use shutdown::last_known::Remembered;
 use shutdown::leave::LeaveProgress;
 use shutdown::reboot::{self, RebootProgress};
 use shutdown::stalled_shutdown::ShutdownStall;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Instant;
 
 /// Maximum number of outputs of all parts in one step. More mean an endless loop.
@@ -272,7 +273,7 @@ impl Node {
 
     /// Returns the secrets that the programs of this node get. Those of fence devices may not be stored yet.
     #[must_use]
-    pub fn provided_secrets(&self) -> &std::sync::Arc<config::SecretValues> {
+    pub fn provided_secrets(&self) -> &Arc<config::SecretValues> {
         self.member.controller.provided_secrets()
     }
 
@@ -529,15 +530,24 @@ impl Node {
         if answered.file.is_some() {
             self.member.controller.proposed = answered.file;
         }
+        if let ResultContent::Schedule(Ok(plan)) | ResultContent::Problems(_, Some(plan)) = &answered.content {
+            self.member.questions.last_plans[usize::from(requester != Requester::Dc)] = Some(Arc::clone(plan));
+        }
         match (requester, answered.content) {
-            (Requester::Dc, ResultContent::Schedule(schedule)) => {
+            (Requester::Dc, ResultContent::Schedule(plan)) => {
                 if let Some(dc_state) = &mut self.dc_state {
+                    let schedule = plan.map(|it| Arc::clone(&it.schedule));
                     dc_state.on_plan(&mut self.member, now, answered.number, schedule, answered.input);
                     dc_state.engine.prefer_recoveries(|it| self.announcer.serving.is_down(it));
                 }
                 self.resume_summaries(now);
             }
-            (Requester::People(plan), ResultContent::Schedule(schedule)) => self.on_reasons(now, plan, schedule),
+            (Requester::People(number), ResultContent::Schedule(plan)) => self.on_reasons(now, number, plan.ok()),
+            (requester, ResultContent::Parsed(text, next)) => match (requester, *next) {
+                (Requester::Client(client), FileUse::Request(it)) => self.handle_parsed_request(now, client, it),
+                (_, FileUse::HostCheck(id, needs)) => host_check::check_host(&mut self.member, now, id, needs),
+                _ => self.member.controller.check_asked_file(&text),
+            },
             (Requester::Client(client), ResultContent::Response(response)) => self.member.reply(client, response),
             (Requester::Client(client), ResultContent::Change(change)) => {
                 let submitted = change.and_then(|change| {
@@ -555,7 +565,7 @@ impl Node {
                 }
             }
             (Requester::Reboots, ResultContent::Change(change)) => self.reboots.on_checked(&mut self.member, change),
-            (Requester::Alerts, ResultContent::Problems(problems)) => {
+            (Requester::Alerts, ResultContent::Problems(problems, _)) => {
                 self.problem_alerts.on_problems(&mut self.member, now, &mut self.alerts, problems)
             }
             _ => unreachable!("a result matches its request"),
@@ -679,6 +689,7 @@ impl Node {
             ControllerOutput::Synced(turns) => self.on_synced(now, &turns),
             ControllerOutput::Behind(node) => self.member.pacing.record_report(now.at, node),
             ControllerOutput::Quorum => self.on_quorum(now),
+            ControllerOutput::Parse(text) => self.member.parse_file(now, text, FileUse::Consent),
             ControllerOutput::Reserve(config) => self.ring.reserve(&mut self.member, config),
             ControllerOutput::Asked | ControllerOutput::Planned | ControllerOutput::Joined => self.member.moved = true,
             ControllerOutput::Stored => {
@@ -776,6 +787,7 @@ impl Node {
 
     fn on_synced(&mut self, now: Moment, turns: &[MemberChange]) {
         self.member.moved = true;
+        self.member.questions.last_plans = Default::default();
         self.jobs.begin_view(&self.member, now);
         self.host_checks.begin_view(now.at);
         self.queries.begin_view(&self.member);

@@ -20,6 +20,7 @@ mod jobs;
 mod last_choice;
 mod notify;
 mod orders;
+mod partial;
 mod pause;
 mod prerequisite;
 mod restart;
@@ -32,20 +33,22 @@ mod survivors;
 mod takeover;
 mod ticket;
 mod unprobed;
+mod unsettled;
 mod validation;
 
 pub(crate) use call::build_single_call;
 pub(crate) use dependency::{unwanted_services, wants_promotion};
 pub(crate) use healthy_time::min_healthy_ms;
 pub(crate) use instances::{CloneState, Instance, compare_definitions, read_clones};
+pub(crate) use partial::{LastPlan, Part};
 pub(crate) use secret_access::{remote_hosts, secret_access};
 pub(crate) use settings::{Settings, settings_at, unmanaged_at};
 pub(crate) use ticket::{frozen_at, possibly_frozen, unverified_ticket_risks};
 pub use validation::Validation;
 pub(crate) use validation::needs_validation;
 
-use crate::schedule::{Details, Schedule, TargetPlace, Wait, Waits, configured_name};
-use cib::Cib;
+use crate::schedule::{Details, Places, Schedule, TargetPlace, Wait, Waits, configured_name};
+use cib::{Cib, ResourceMap};
 use config::{NodeId, NodeMode, ResourceId, Ticket};
 use membership::Quorum;
 use scheduler::explain::Obstacle;
@@ -82,6 +85,8 @@ pub struct Situation<'a> {
     /// Set while a cluster whose members have all just booted listens for nodes with a newer state. Meanwhile no node
     /// is fenced, and no resources are started.
     pub is_cold_start: bool,
+    /// Number of other primitives on each node, if `cib` has only a part of the cluster.
+    pub others: Option<&'a BTreeMap<NodeId, u32>>,
 }
 
 impl Situation<'_> {
@@ -134,10 +139,7 @@ fn schedule_input(situation: &Situation<'_>, input: &input::Situation) -> Result
 }
 
 /// Returns where resources would run if all were managed, and no node were in one of these modes.
-pub(crate) fn placement_if_managed(
-    situation: &Situation<'_>,
-    modes: &[NodeMode],
-) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
+pub(crate) fn placement_if_managed(situation: &Situation<'_>, modes: &[NodeMode]) -> Places {
     let mut input = situation.for_scheduler();
     configuration::end_maintenance(Arc::make_mut(&mut input.configuration), modes);
     placement(&scheduler::plan_facts(&scheduler::facts::read(&input)))
@@ -155,10 +157,14 @@ fn complete_schedule(
     if !refused.is_empty() && answer.is_idle() {
         return Err(UnsafePlan { violations: refused });
     }
+    let concerns_nodes = unsettled::concerns_nodes(facts, &answer);
+    if concerns_nodes && situation.others.is_some() {
+        return Err(UnsafePlan { violations: vec!["a part of the cluster cannot decide about nodes".to_owned()] });
+    }
     add_blocked_starts(&answer, &mut waits);
     add_retries(situation, &answer, &mut waits);
     let ends = waits.all().filter_map(Wait::pause_end);
-    Ok(Schedule {
+    let mut schedule = Schedule {
         placement: placement(&answer),
         graph: Arc::new(graph),
         continues: answer.continues,
@@ -172,7 +178,12 @@ fn complete_schedule(
         recheck_wall_ms: answer.recheck_ms.and_then(|at| u64::try_from(at).ok()).into_iter().chain(ends).min(),
         waits,
         steps: None,
-    })
+        unsettled: None,
+    };
+    if !concerns_nodes {
+        schedule.unsettled = unsettled::find_unsettled(situation.cib, facts, &answer, &schedule);
+    }
+    Ok(schedule)
 }
 
 /// Returns the nodes that are in standby because of a failure (`on-fail = "standby"`).
@@ -213,7 +224,7 @@ impl fmt::Display for UnsafePlan {
 }
 
 /// Returns the target nodes of each primitive; instances of a clone are combined.
-fn placement(answer: &answer::Schedule) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
+fn placement(answer: &answer::Schedule) -> Places {
     let mut placement: BTreeMap<ResourceId, Vec<TargetPlace>> = BTreeMap::new();
     for placed in &answer.placements {
         let Some(name) = configured_name(&placed.resource) else { continue };
@@ -224,7 +235,7 @@ fn placement(answer: &answer::Schedule) -> BTreeMap<ResourceId, Vec<TargetPlace>
     for places in placement.values_mut() {
         places.sort();
     }
-    placement
+    placement.into_iter().collect()
 }
 
 /// Returns the primitives that run nowhere because an operator wants this.
@@ -315,7 +326,7 @@ fn add_blocked_starts(answer: &answer::Schedule, waits: &mut Waits) {
 }
 
 /// Returns the scheduler's reasons for the placement of each primitive.
-fn placement_reasons(answer: &answer::Schedule) -> BTreeMap<ResourceId, Vec<String>> {
+fn placement_reasons(answer: &answer::Schedule) -> ResourceMap<Vec<String>> {
     let mut reasons: BTreeMap<ResourceId, Vec<String>> = BTreeMap::new();
     for placed in &answer.placements {
         let Some(name) = configured_name(&placed.resource) else { continue };
@@ -326,8 +337,7 @@ fn placement_reasons(answer: &answer::Schedule) -> BTreeMap<ResourceId, Vec<Stri
             }
         }
     }
-    reasons.retain(|_, lines| !lines.is_empty());
-    reasons
+    reasons.into_iter().filter(|(_, lines)| !lines.is_empty()).collect()
 }
 
 /// Explains why resources do not run where they could, by the first obstacle of each. If that is another resource of

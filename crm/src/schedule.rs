@@ -3,7 +3,8 @@
 mod wait;
 
 pub use api::summary::TargetPlace;
-use config::{NodeId, ResourceId};
+use cib::ResourceMap;
+use config::{NodeId, ResourceId, Scope};
 use membership::Incarnation;
 use resource_agents::Operation;
 use scheduler::reason::Reason;
@@ -12,11 +13,14 @@ use std::sync::Arc;
 use std::time::Duration;
 pub use wait::{Wait, Waits};
 
+/// Target nodes by primitive.
+pub type Places = ResourceMap<Vec<TargetPlace>>;
+
 /// Result of the scheduler: complete, immutable, computed from one CIB.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Schedule {
     /// Target nodes of each primitive: one, several (instances of a clone), or none.
-    pub placement: BTreeMap<ResourceId, Vec<TargetPlace>>,
+    pub placement: Places,
     /// Actions that lead to the target state; empty if it is reached.
     pub graph: Arc<Graph>,
     /// `true` if instances of a clone must restart, but wait for their turn.
@@ -24,7 +28,7 @@ pub struct Schedule {
     /// Steps of roll-outs that the CIB must have before the actions are valid.
     pub steps: Option<cib::CibChange>,
     /// Reasons for the placement of primitives, for example why one runs on no node.
-    pub reasons: BTreeMap<ResourceId, Vec<String>>,
+    pub reasons: ResourceMap<Vec<String>>,
     /// Primitives that run nowhere because an operator wants this: they are disabled, another site has their ticket, or
     /// they must run with or start after such a resource.
     pub intended: BTreeSet<ResourceId>,
@@ -43,6 +47,27 @@ pub struct Schedule {
     /// Wall clock at which the schedule may change without an event, because a failure expires (`failure-timeout`), a
     /// pause ends, or a rule changes its result. Milliseconds since 1970.
     pub recheck_wall_ms: Option<u64>,
+    /// Resources that the next plan must consider even if nothing has changed for them; `None` for all.
+    pub unsettled: Option<Scope>,
+}
+
+impl Schedule {
+    /// Returns this schedule, in which the plan of a part replaces the entries of its resources. The part must have
+    /// all [unsettled](Schedule::unsettled) ones.
+    pub(crate) fn replace(&self, scope: &Scope, mut part: Schedule) -> Schedule {
+        fn merge<V: Clone>(all: &ResourceMap<V>, scope: &Scope, part: &ResourceMap<V>) -> ResourceMap<V> {
+            let mut all = all.clone();
+            for name in scope.iter().filter_map(|name| ResourceId::new(name).ok()) {
+                all.set(&name, part.get(&name).cloned());
+            }
+            all
+        }
+        (part.placement, part.reasons) =
+            (merge(&self.placement, scope, &part.placement), merge(&self.reasons, scope, &part.reasons));
+        part.intended.extend(self.intended.iter().filter(|name| !scope.contains(name.as_str())).cloned());
+        part.recheck_wall_ms = part.recheck_wall_ms.into_iter().chain(self.recheck_wall_ms).min();
+        part
+    }
 }
 
 /// Parts of a schedule that only explain it.
@@ -51,9 +76,9 @@ pub struct Details {
     /// Misplaced resources that cannot be moved now.
     pub staying: BTreeMap<ResourceId, MisplacedResource>,
     /// Target nodes that differ when all running jobs have ended.
-    pub after_jobs: BTreeMap<ResourceId, Vec<TargetPlace>>,
+    pub after_jobs: Places,
     /// Target nodes that unmanaged clones would have if they were managed.
-    pub if_managed: BTreeMap<ResourceId, Vec<TargetPlace>>,
+    pub if_managed: Places,
     /// Reasons why no instance of a promotable clone is promoted.
     pub unpromoted: BTreeMap<ResourceId, String>,
     /// For instances that are unmanaged or in a roll-out: `true` if their definition is not that of the cluster file.

@@ -15,6 +15,7 @@ pub(crate) use misplaced::{leave_obstacles, misplaced_resources};
 pub(crate) use replication::lost_slots;
 use resource::agent_error;
 pub(crate) use risks::cluster_risks;
+pub(crate) use rows::{Rows, derive_rows};
 pub use source::SummarySource;
 pub(crate) use suspects::{duplicated_resources, duplicates};
 pub(crate) use wanted::fixed_clone_max;

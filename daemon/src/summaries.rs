@@ -28,14 +28,9 @@ impl SummaryThread {
         let handle = SummaryThread { next: Arc::default(), wake };
         let next = Arc::clone(&handle.next);
         let run = move || {
-            let mut last: Option<(Box<SummarySource>, Bytes)> = None;
             let take = |()| next.lock().unwrap_or_else(PoisonError::into_inner).take();
             for (source, clients) in woken.into_iter().filter_map(take) {
-                last.take_if(|(known, _)| !known.is_valid_for(&source));
-                let (_, line) = last.get_or_insert_with(|| {
-                    let line = encode(&source.to_response()).expect("a summary can be written as JSON");
-                    (source, line)
-                });
+                let line = encode(&source.to_response()).expect("a summary can be written as JSON");
                 // A client may have left.
                 clients.into_iter().for_each(|client| drop(client.send(line.clone())));
             }

@@ -127,6 +127,7 @@ fn read_histories<'a>(
             over_fencing_limit: false,
             unconfirmed: false,
             is_foreign: false,
+            awaits_restart: false,
             operations: Vec::new(),
         };
         xml.for_each_child(&element, &mut |xml, child| {

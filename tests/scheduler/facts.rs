@@ -81,6 +81,7 @@ impl ClusterState {
             wall_ms: self.wall_ms,
             waiting_for_nodes: self.waiting,
             is_cold_start: false,
+            others: None,
         }
     }
 

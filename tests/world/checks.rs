@@ -267,6 +267,12 @@ pub(crate) fn one_active_instance<'a>(running: impl Iterator<Item = &'a [bool; R
     Ok(())
 }
 
+/// Checks that a plan of the touched components has the actions of a plan of the whole cluster.
+pub(crate) fn partial_plans_are_complete(node: &crm::node::Node, now: crm::shell::Moment) -> Verdict {
+    let text = || format!("a partial plan of {} differs from a plan of the whole cluster", node.name());
+    if node.plans_like_the_whole(now) { Ok(()) } else { Err(Violation::new("partial_plans_are_complete", text())) }
+}
+
 /// Checks that the results which a node updates or reuses equal those of a new calculation.
 pub(crate) fn caches_are_current(node: &crm::node::Node, now: crm::shell::Moment) -> Verdict {
     let Some(cache) = node.find_outdated_cache(now) else { return Ok(()) };

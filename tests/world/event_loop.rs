@@ -320,6 +320,9 @@ impl World {
         if self.steps.is_multiple_of(CACHE_CHECK_INTERVAL) {
             let verdict = crate::checks::caches_are_current(&daemon.node, moment);
             self.record_violation(verdict);
+        } else if effects.iter().any(|it| matches!(it, Effect::Ask(_))) {
+            let verdict = crate::checks::partial_plans_are_complete(&daemon.node, moment);
+            self.record_violation(verdict);
         }
         for effect in &effects {
             if let Effect::Store(durable) = effect {

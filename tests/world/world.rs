@@ -424,7 +424,11 @@ impl World {
             WorldEvent::LateOff { target } => self.fence_off(target),
             WorldEvent::PowerOn { at, boots } => self.power_on(at, boots),
             WorldEvent::DaemonStarts { at, boots } => self.start_daemon(at, boots),
-            WorldEvent::DaemonExits { at, run_id } if self.runs_daemon(at, run_id) => self.handle_daemon_exit(at),
+            WorldEvent::DaemonExits { at, run_id } if self.runs_daemon(at, run_id) => {
+                // A heartbeat since the stop has armed it again.
+                self.disarm_watchdog(at);
+                self.handle_daemon_exit(at);
+            }
             WorldEvent::DaemonExits { .. } => {}
             WorldEvent::Handshake { pair } => self.connect_daemons(pair),
             WorldEvent::Ambush { at, run_id, ambush } => self.cause_triggered_fault(at, run_id, ambush),

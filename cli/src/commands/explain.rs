@@ -52,6 +52,9 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let resource = args.resource.as_deref().unwrap_or_default();
     let mut explained = match explain(&situation, resource, args.node.as_deref()) {
         Err(_) if args.source.is_running_cluster() && show_job(resource, args.json, context)? => return Ok(()),
+        Err(error) if args.source.decision.is_some() => {
+            return Err(Failure::refused(error).hint("a decision has only the resources that its event could affect"));
+        }
         explained => explained.map_err(Failure::refused)?,
     };
     if let Some(file) = args.source.cluster_file() {

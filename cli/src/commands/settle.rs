@@ -7,6 +7,7 @@ use api::control::EventQuery;
 use api::summary::{ClusterActivity, InstanceSummary, ResourceSummary, Summary};
 use client::{Client, Failure, running_situation, wall_ms};
 use config::ResourceId;
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
@@ -63,7 +64,13 @@ pub(super) fn wait_and_check(
         if !complaints.is_empty() {
             break complaints;
         }
-        if observe_starts(client, context, &expected.observed(before, &after), (before, began), Duration::MAX)? {
+        if observe_starts(
+            client,
+            context,
+            (&after, &expected.observed(before, &after)),
+            (before, began),
+            Duration::MAX,
+        )? {
             context.output.line("the cluster is idle");
             return Ok(());
         }
@@ -84,21 +91,22 @@ pub(super) fn await_rest(client: &mut Client, context: &Context<'_>, timeout: Du
         let idle = client.request_status()?;
         let is_new = |it: &&ResourceSummary| it.instances.iter().any(|it| it.unproven_ms(wall_ms()) > 0);
         let new = Vec::from_iter(idle.resources.iter().filter(is_new));
-        if new.is_empty() || observe_starts(client, context, &new, (&idle, began), timeout)? {
+        if new.is_empty() || observe_starts(client, context, (&idle, &new), (&idle, began), timeout)? {
             return Ok(());
         }
     }
 }
 
-/// Waits until the starts of `resources` have succeeded. Returns `false` if an instance has changed without a failure,
-/// as with the loss of its node. `before` is the status at the time `began`, from which `timeout` counts.
+/// Waits until the starts of `resources` in the status `idle` have succeeded. Returns `false` if an instance has
+/// changed without a failure, as with the loss of its node. `before` is the status at the time `began`, from which
+/// `timeout` counts.
 ///
 /// # Errors
 /// Fails as soon as one of them has a new failure.
 fn observe_starts(
     client: &mut Client,
     context: &Context<'_>,
-    resources: &[&ResourceSummary],
+    (idle, resources): (&Summary, &[&ResourceSummary]),
     (before, began): (&Summary, Instant),
     timeout: Duration,
 ) -> Result<bool, Failure> {
@@ -120,8 +128,8 @@ fn observe_starts(
             .output
             .note(&format!("observing {names} for {} s (`min-healthy-time`)", left.as_millis().div_ceil(1000)));
     }
+    let (mut elapsed, mut now) = (waited, Cow::Borrowed(idle));
     loop {
-        let (elapsed, now) = (began.elapsed(), client.request_status()?);
         let is_observed = |name: &ResourceId| resources.iter().any(|it| it.name.as_str() == name.base_name());
         if let Some(it) = now.failures_since(before).find(|it| is_observed(&it.resource)) {
             let hint = format!("see: {}", it.log_command.as_deref().unwrap_or("paceline status"));
@@ -135,6 +143,7 @@ fn observe_starts(
             return Err(Failure::refused(format!("timeout while observing {names}")).hint("use a longer --timeout"));
         }
         std::thread::sleep(OBSERVATION_INTERVAL);
+        (elapsed, now) = (began.elapsed(), Cow::Owned(client.request_status()?));
     }
 }
 

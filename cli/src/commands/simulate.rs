@@ -46,6 +46,10 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         Format::Dot => dot::write(&simulation.schedule),
     };
     context.output.print(&shown);
+    if let others @ 1.. = situation.status.iter().filter_map(|it| it.other_resources).sum::<u32>() {
+        let others = api::format_count(others as usize, "resource");
+        context.output.note(&format!("not shown: {others} that the event could not affect"));
+    }
     if args.source.is_running_cluster() {
         for it in context.connect()?.request_status()?.resources {
             let Some(why) = it.wait_reason else { continue };

@@ -26,7 +26,7 @@ pub(super) struct SituationSource {
     state: Option<PathBuf>,
     /// Use the situation in which the cluster has made a decision; `paceline decisions` lists them
     #[arg(long, value_name = "ID", conflicts_with_all = ["cib", "state", "config"])]
-    decision: Option<DecisionId>,
+    pub(super) decision: Option<DecisionId>,
     /// Use a cluster file instead of the configuration in --cib or --state; alone, it describes an idle cluster with
     /// all nodes online
     #[arg(long, value_name = "FILE")]

@@ -24,6 +24,7 @@ pub(super) fn add_written(written: &Configuration, facts: &mut Facts) {
         fence_devices: _,
         // The daemon determines it at run time.
         unfencing: _,
+        counts_running: _,
         fencing_levels,
         // Supplied by the agents, not by the cluster file.
         advised_timeouts: _,

@@ -61,6 +61,7 @@ fn read_properties(
     values::read_given(&fields, |_| true, &mut own.values);
     let pacemaker_defaults = own.values.pacemaker_defaults == Some(true);
     configuration.properties = vec![own];
+    configuration.counts_running = !pacemaker_defaults;
     if !pacemaker_defaults {
         // The lowest score: every configured value takes precedence.
         configuration.resource_defaults.push(AttributeSet {

@@ -5,6 +5,7 @@ mod active_override;
 mod apply;
 mod attribute;
 mod change;
+mod component;
 mod fence;
 mod file;
 mod history;
@@ -156,7 +157,7 @@ pub struct Durable {
     /// Primitives that the cluster file has added or redefined, and those of earlier files that had not started by
     /// then.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub new_resources: BTreeSet<ResourceId>,
+    pub new_resources: Arc<BTreeSet<ResourceId>>,
     /// Names under which agents know renamed resources.
     #[serde(default, skip_serializing_if = "ServiceNames::is_empty")]
     pub service_names: ServiceNames,
@@ -210,7 +211,7 @@ impl Durable {
             last_incident: 0,
             alerts: Vec::new(),
             removed: Vec::new(),
-            new_resources: BTreeSet::new(),
+            new_resources: Arc::default(),
             roll_outs: BTreeMap::new(),
             lost_tickets: BTreeSet::new(),
             service_names: ServiceNames::default(),

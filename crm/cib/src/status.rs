@@ -13,6 +13,7 @@ use membership::{ArbiterReplies, Incarnation, Release};
 use resource_agents::{ActionReport, LastSeen, Operation, OrderId, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Volatile part of the CIB.
@@ -73,7 +74,7 @@ pub struct Status {
     pub stopped: BTreeSet<ResourceId>,
     /// Members of [`Durable::new_resources`](crate::Durable::new_resources) whose start or reload was ordered.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub started: BTreeSet<ResourceId>,
+    pub started: Arc<BTreeSet<ResourceId>>,
     /// Last applied change of each node, so that a repeated change is applied only once.
     #[serde(default)]
     pub counters: BTreeMap<NodeId, ChangeCounter>,

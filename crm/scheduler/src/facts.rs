@@ -122,6 +122,12 @@ impl Facts<'_> {
         demotes && self[resource].meta.requires != Requires::Nothing
     }
 
+    /// Returns `true` if a primitive does not leave its node only because another one runs fewer resources.
+    #[must_use]
+    pub fn is_sticky(&self, resource: ResourceIx) -> bool {
+        self.situation.configuration.counts_running && self[resource].meta.stickiness > Some(config::Score::ZERO)
+    }
+
     /// Returns the node with this name.
     #[must_use]
     pub fn node_named(&self, name: &str) -> Option<NodeIx> {

@@ -95,7 +95,25 @@ impl Controller {
             }
             return;
         }
-        synced.question = Some((from.clone(), number));
+        (synced.question, synced.unchecked) = (Some((from.clone(), number)), Some(text.to_owned()));
+        if self.has_parsed(text) {
+            self.check_asked_file(text);
+        } else {
+            self.outputs.push(ControllerOutput::Parse(text.to_owned()));
+        }
+    }
+
+    /// Returns `true` if [`Controller::parse_file`] has the result for this text already.
+    pub(crate) fn has_parsed(&self, text: &str) -> bool {
+        self.proposed.as_ref().is_some_and(|file| file.text == text)
+    }
+
+    /// Replies to the open request, if it still waits for the check of this file.
+    pub(crate) fn check_asked_file(&mut self, text: &str) {
+        let ControllerPhase::Synced(synced) = &mut self.phase else { return };
+        if synced.unchecked.take_if(|it| it == text).is_none() || synced.question.is_none() {
+            return;
+        }
         match self.check_file(text) {
             Ok(config) if !config.has_same_ring(&self.cib.config) => {
                 self.outputs.push(ControllerOutput::Reserve(config));

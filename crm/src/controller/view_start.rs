@@ -188,6 +188,7 @@ impl Controller {
             is_stored: false,
             applied: 0,
             question: None,
+            unchecked: None,
             dc_report: DcReport::default(),
         });
         if is_quorate {

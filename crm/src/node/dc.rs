@@ -26,6 +26,9 @@ use std::time::{Duration, Instant};
 /// Delay before a new plan after the scheduler's audit refused one, or the plan repeated itself.
 const REPLAN_DELAY: Duration = Duration::from_secs(60);
 
+/// Timeout for a plan. Thousands of resources need less than a second on an idle host.
+const PLAN_TIMEOUT: Duration = Duration::from_secs(60);
+
 /// Maximum number of consecutive plans without any effect. Then the DC waits for the next change.
 const MAX_FRUITLESS_PLANS: u32 = 16;
 
@@ -43,8 +46,8 @@ pub(crate) struct DcState {
     stale: Option<String>,
     /// Set until the change of [`DcState::plan_after`] is delivered.
     awaits_change: bool,
-    /// Number of the open plan request, and its reason.
-    asked: Option<(u64, String)>,
+    /// Number of the open plan request, its reason, and its deadline.
+    asked: Option<(u64, String, Instant)>,
     /// Number of consecutive plans that were outdated when they were finished.
     overtaken: u32,
     /// Last plan, for clients.
@@ -119,7 +122,8 @@ impl DcState {
     }
 
     pub(crate) fn deadline(&self) -> Option<Instant> {
-        [self.overdue.deadline(), self.recheck, self.counting.deadline(), self.delays.deadline()]
+        let plan = self.asked.as_ref().map(|(.., deadline)| *deadline);
+        [self.overdue.deadline(), plan, self.recheck, self.counting.deadline(), self.delays.deadline()]
             .into_iter()
             .flatten()
             .min()
@@ -168,8 +172,14 @@ impl DcState {
         OrderId(u128::from(series) << 64 | u128::from(term.view) << 32 | u128::from(*orders))
     }
 
-    /// Records a timeout for each order whose result is overdue.
+    /// Records a timeout for each order whose result is overdue. Ends the daemon if a plan is overdue: a thread cannot
+    /// be killed, and the member that has joined first becomes the next DC.
     pub(crate) fn expire_orders(&mut self, member: &mut Member, now: Moment) {
+        if self.asked.as_ref().is_some_and(|(.., deadline)| *deadline <= now.at) {
+            let limit = PLAN_TIMEOUT.as_secs();
+            return member
+                .stop(now, format!("the scheduler made no plan within {limit} s; another member becomes the DC"));
+        }
         for change in self.overdue.expire(member.controller.cib(), now.at, now.wall_ms) {
             member.controller.submit_change(change);
         }
@@ -301,7 +311,7 @@ impl DcState {
         }
         // The next plan would not know of orders that the current one still sends.
         self.engine.drop_graph();
-        self.asked = Some((question.number(), self.stale.take().unwrap_or_default()));
+        self.asked = Some((question.number(), self.stale.take().unwrap_or_default(), now.at + PLAN_TIMEOUT));
         self.wait_end = member.startup_wait_end(now);
         Some(question)
     }
@@ -430,11 +440,11 @@ impl DcState {
         member: &mut Member,
         now: Moment,
         question: u64,
-        scheduled: Result<Schedule, RefusedChange>,
+        scheduled: Result<Arc<Schedule>, RefusedChange>,
         input: Option<Box<SchedulerRequest>>,
     ) {
         // This may be the reply to a request of an earlier view.
-        let Some((_, why)) = self.asked.take_if(|(number, _)| *number == question) else { return };
+        let Some((_, why, _)) = self.asked.take_if(|(number, ..)| *number == question) else { return };
         member.moved = true;
         if self.stale.is_some() {
             self.overtaken += 1;
@@ -474,7 +484,7 @@ impl DcState {
         if let Some(steps) = schedule.steps.clone() {
             // Their delivery leads to the next plan.
             member.controller.submit_change(steps);
-            (self.idle, self.planned) = (false, Some(Arc::new(schedule)));
+            (self.idle, self.planned) = (false, Some(schedule));
             return;
         }
         for wait in schedule.waits.all() {
@@ -489,7 +499,7 @@ impl DcState {
             && !schedule.waits.all().any(Wait::is_short);
         let graph = schedule.graph.clone();
         let applied = member.controller.applied_count();
-        self.planned = Some(Arc::new(schedule));
+        self.planned = Some(schedule);
         self.recheck = recheck;
         if graph.is_empty() {
             self.engine.drop_graph();

@@ -5,7 +5,7 @@ pub(super) mod clients;
 pub(super) mod journal;
 
 use super::pacing::Pacing;
-use super::scheduler_request::{OpenRequests, RequestSubject, Requester};
+use super::scheduler_request::{FileUse, OpenRequests, RequestSubject, Requester};
 use super::{Effect, PartOutput, SchedulerRequest};
 use crate::controller::{Controller, SyncedView, WorkLeft};
 use crate::event_text;
@@ -136,7 +136,7 @@ impl Member {
         let (cib, wall_ms) = (self.cib(), now.wall_ms);
         let is_cold_start = self.introduction_wait_end(now).is_some();
         let members = &members;
-        Ok(look(&Situation { cib, members, dc, quorum, wall_ms, waiting_for_nodes, is_cold_start }))
+        Ok(look(&Situation { cib, members, dc, quorum, wall_ms, waiting_for_nodes, is_cold_start, others: None }))
     }
 
     /// Returns the time until which a newly started cluster waits for nodes not yet seen; `None` if it does not wait.
@@ -258,9 +258,9 @@ impl Member {
         about: RequestSubject,
     ) -> Result<SchedulerRequest, RefusedChange> {
         let number = self.questions.next_number();
-        let question =
+        let mut question =
             self.with_situation(now, |situation| SchedulerRequest::new(number, requester, about, situation))?;
-        self.questions.add(requester, &question);
+        self.questions.add(requester, &mut question);
         Ok(question)
     }
 
@@ -274,6 +274,11 @@ impl Member {
         let question = self.new_scheduler_request(now, requester, about)?;
         self.effects.push(Effect::Ask(Box::new(question)));
         Ok(())
+    }
+
+    /// Lets another thread parse a cluster file. If the view has ended, so has the work that needs it.
+    pub(crate) fn parse_file(&mut self, now: Moment, text: String, next: FileUse) {
+        self.ask_scheduler(now, Requester::Member, RequestSubject::Parse(text, Box::new(next))).ok();
     }
 
     /// Sends a client's request to the scheduler.

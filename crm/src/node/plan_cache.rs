@@ -1,29 +1,28 @@
-//! Last plan for clients, with the reasons why resources run nowhere. The DC adds the reasons to its own plan. Another
-//! member makes a plan when a client requests the summary, but a new one only after the DC has planned again. So these
-//! requests cause at most one plan per member for each plan of the DC.
+//! Last plan for clients, with the reasons why resources run nowhere. A member makes it when a client requests the
+//! summary, but a new one only after the DC has planned again. So these requests cause at most one plan per member for
+//! each plan of the DC.
 
 use super::Member;
 use super::dc::DcState;
 use super::scheduler_request::{PlanNumber, RequestSubject, Requester};
-use crate::schedule::Schedule;
+use crate::planning::LastPlan;
 use crate::shell::Moment;
-use api::RefusedChange;
 use std::sync::Arc;
 
 /// Last result of the scheduler with reasons.
 #[derive(Debug, Default)]
 pub(crate) struct PlanCache {
-    /// Plan of the DC at that time, and the schedule if there is a safe one.
-    last: Option<(PlanNumber, Option<Arc<Schedule>>)>,
+    /// Plan of the DC at that time, and the own plan if there is a safe one.
+    last: Option<(PlanNumber, Option<Arc<LastPlan>>)>,
 }
 
 impl PlanCache {
-    pub(crate) fn store(&mut self, number: PlanNumber, schedule: Result<Schedule, RefusedChange>) {
-        self.last = Some((number, schedule.ok().map(Arc::new)));
+    pub(crate) fn store(&mut self, number: PlanNumber, plan: Option<Arc<LastPlan>>) {
+        self.last = Some((number, plan));
     }
 
-    /// Returns the last schedule, which may be outdated.
-    pub(crate) fn schedule(&self) -> Option<&Arc<Schedule>> {
+    /// Returns the last plan, which may be outdated.
+    pub(crate) fn plan(&self) -> Option<&Arc<LastPlan>> {
         self.last.as_ref()?.1.as_ref()
     }
 
@@ -42,8 +41,7 @@ fn plan_number(member: &Member, dc_state: Option<&DcState>) -> PlanNumber {
 /// Requests a plan with reasons for clients, unless one is being made or no view is synchronised.
 pub(crate) fn request_reasons(member: &mut Member, now: Moment, dc_state: Option<&DcState>) {
     if !member.questions.has_summary_request() {
-        let planned = dc_state.and_then(|dc_state| dc_state.planned.clone());
         let requester = Requester::People(plan_number(member, dc_state));
-        member.ask_scheduler(now, requester, RequestSubject::Reasons(planned)).ok();
+        member.ask_scheduler(now, requester, RequestSubject::Reasons).ok();
     }
 }

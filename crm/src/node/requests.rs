@@ -3,19 +3,33 @@
 use super::client::{changes, dry_run, host_check, queries};
 use super::member::clients;
 use super::plan_cache::request_reasons;
-use super::scheduler_request::{PlanNumber, RequestSubject, Requester};
+use super::scheduler_request::{FileUse, PlanNumber, RequestSubject, Requester};
 use super::shutdown::reboot;
 use super::{Effect, Node};
 use crate::host_check::CheckedFile;
+use crate::planning::LastPlan;
 use crate::preview::what_if::refusal_response;
-use crate::schedule::Schedule;
 use crate::shell::{ClientId, Moment};
 use crate::summary::SummarySource;
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::{Attribute, AttributeTarget, RefusedChange};
+use std::sync::Arc;
 
 impl Node {
     pub(crate) fn handle_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
+        if let ControlRequest::Apply { text, .. } | ControlRequest::CheckHosts { text, .. } = &request
+            && !self.member.controller.has_parsed(text)
+        {
+            let subject = RequestSubject::Parse(text.clone(), Box::new(FileUse::Request(request.clone())));
+            if self.member.request_for_client(now, client, subject).is_ok() {
+                return;
+            }
+        }
+        self.handle_parsed_request(now, client, request);
+    }
+
+    /// Handles a request whose cluster file, if it has one, was parsed by another thread.
+    pub(crate) fn handle_parsed_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
         let member = &mut self.member;
         let own = &self.remote.node_of(client).unwrap_or(&member.me).clone();
         let answer = match request {
@@ -158,8 +172,8 @@ impl Node {
     }
 
     /// Stores a plan with reasons, and sends the summaries that waited for it.
-    pub(crate) fn on_reasons(&mut self, now: Moment, plan: PlanNumber, schedule: Result<Schedule, RefusedChange>) {
-        self.plans.store(plan, schedule);
+    pub(crate) fn on_reasons(&mut self, now: Moment, number: PlanNumber, plan: Option<Arc<LastPlan>>) {
+        self.plans.store(number, plan);
         self.member.moved = true;
         for client in self.member.clients.take_summary_waiters() {
             self.summarize(now, client);
@@ -169,9 +183,7 @@ impl Node {
     /// Requests the problems for the alerts. Another thread derives them.
     pub(crate) fn request_problems(&mut self, now: Moment) {
         if !self.member.questions.is_open(Requester::Alerts) {
-            let planned = self.dc_state.as_ref().and_then(|it| it.planned.clone());
-            let subject =
-                RequestSubject::Problems(Box::new(SummarySource { schedule: planned, ..self.summary_source(now) }));
+            let subject = RequestSubject::Problems(Box::new(self.summary_source(now)));
             self.member.ask_scheduler(now, Requester::Alerts, subject).ok();
         }
     }
@@ -190,7 +202,7 @@ impl Node {
             outages: self.announcer.serving.open_outages(now),
             began_ms: self.risks.began_ms.clone(),
             cib: self.cib().clone(),
-            schedule: self.plans.schedule().filter(|_| self.is_synced()).cloned(),
+            plan: self.plans.plan().filter(|_| self.is_synced()).cloned(),
         }
     }
 }

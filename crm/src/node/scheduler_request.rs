@@ -2,19 +2,19 @@
 //! so that another thread can process it while the node continues. The result comes back as an input, and the node then
 //! decides whether it is still valid.
 
-use crate::planning::Situation;
+use crate::host_check::{CheckId, HostNeeds};
 use crate::planning::roll_out::{Pace, plan_with_steps};
-use crate::preview::command::{check_reboot, preview_changes, preview_command};
+use crate::planning::{LastPlan, Part, Situation};
+use crate::preview::command::{check_reboot, on_changed_part, preview_changes, preview_command};
 use crate::preview::rebalance::end_move;
 use crate::preview::what_if::{
-    add_reasons, check_move, completed_move, plan_for, refusal_response, schedule_with_reasons, unsafe_refusal,
+    check_move, completed_move, plan_for_clients, preview_file, refusal_response, unsafe_refusal,
 };
-use crate::schedule::Schedule;
 use crate::shell::ClientId;
-use api::control::{ControlResponse, PreviewCommand, Refusal};
+use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
 use api::{OverrideEdit, Reboots, RefusedChange};
 use cib::{Cib, CibChange, ProposedFile};
-use config::{NodeId, ResourceId};
+use config::{NodeId, ResourceId, Scope};
 use membership::Quorum;
 use resource_agents::OrderId;
 use serde::{Deserialize, Serialize};
@@ -39,6 +39,8 @@ pub(crate) enum Requester {
     Reboots,
     /// The DC, which sends alerts about problems.
     Alerts,
+    /// This member, which must check a cluster file.
+    Member,
 }
 
 /// Open requests to the scheduler.
@@ -48,6 +50,8 @@ pub(crate) struct OpenRequests {
     open: BTreeMap<u64, Requester>,
     /// Number of plans that this node has requested so far.
     pub(crate) plans: u64,
+    /// Last plans for the DC and for clients, which the next ones update.
+    pub(crate) last_plans: [Option<Arc<LastPlan>>; 2],
 }
 
 impl OpenRequests {
@@ -55,10 +59,15 @@ impl OpenRequests {
         self.last + 1
     }
 
-    pub(crate) fn add(&mut self, requester: Requester, request: &SchedulerRequest) {
+    pub(crate) fn add(&mut self, requester: Requester, request: &mut SchedulerRequest) {
+        let [for_dc, for_clients] = self.last_plans.clone();
+        request.last_plan = match requester {
+            Requester::Dc => for_dc,
+            Requester::People(_) | Requester::Alerts => for_clients,
+            _ => for_dc.or(for_clients),
+        };
         self.last = request.number;
-        self.plans +=
-            u64::from(!matches!(request.about, RequestSubject::Reasons(Some(_)) | RequestSubject::Problems(_)));
+        self.plans += u64::from(!matches!(request.about, RequestSubject::Parse(..) | RequestSubject::Problems(_)));
         self.open.insert(request.number, requester);
     }
 
@@ -99,10 +108,11 @@ impl OpenRequests {
 pub(crate) enum RequestSubject {
     /// Plan for the DC.
     Plan,
-    /// Plan with the reasons why resources run nowhere. If the DC's plan is given, only the reasons are added.
-    #[serde(skip)]
-    Reasons(Option<Arc<Schedule>>),
-    /// Problems in this state. Its schedule has no reasons yet.
+    /// Plan with the reasons why resources run nowhere.
+    Reasons,
+    /// Content of this cluster file, which the controller keeps.
+    Parse(String, Box<FileUse>),
+    /// Problems in this state, with a new plan.
     #[serde(skip)]
     Problems(Box<crate::summary::SummarySource>),
     /// Consequences of applying this cluster file.
@@ -120,6 +130,17 @@ pub(crate) enum RequestSubject {
     Reboot(Box<Reboots>, Box<Reboots>),
 }
 
+/// Work that waits until a cluster file is parsed.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum FileUse {
+    /// Request of a client.
+    Request(ControlRequest),
+    /// Check of this host, with the validation of new parameters.
+    HostCheck(CheckId, HostNeeds),
+    /// Consent of this member.
+    Consent,
+}
+
 /// Request to the scheduler. The request of a client can be serialized for another process.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SchedulerRequest {
@@ -134,6 +155,11 @@ pub struct SchedulerRequest {
     wall_ms: u64,
     waiting_for_nodes: bool,
     is_cold_start: bool,
+    #[serde(skip)]
+    last_plan: Option<Arc<LastPlan>>,
+    /// Part of the cluster that was planned; `None` for all.
+    #[serde(skip)]
+    part: Option<Part>,
 }
 
 /// Content of a [`SchedulerResult`].
@@ -141,10 +167,12 @@ pub struct SchedulerRequest {
 pub(crate) enum ResultContent {
     /// Schedule, or the reason why there is no safe one.
     #[serde(skip)]
-    Schedule(Result<Schedule, RefusedChange>),
-    /// Problems, and the time after which they can change without any event.
+    Schedule(Result<Arc<LastPlan>, RefusedChange>),
+    /// Problems, and the time after which they can change without any event. They are those of the plan.
     #[serde(skip)]
-    Problems((Vec<api::problem::Problem>, Option<std::time::Duration>)),
+    Problems((Vec<api::problem::Problem>, Option<std::time::Duration>), Option<Arc<LastPlan>>),
+    /// Subject of a request to parse a file.
+    Parsed(String, Box<FileUse>),
     /// Response to a client.
     Response(ControlResponse),
     /// Change that a client requested, or the reason for refusing it.
@@ -185,6 +213,8 @@ impl SchedulerRequest {
             wall_ms: situation.wall_ms,
             waiting_for_nodes: situation.waiting_for_nodes,
             is_cold_start: situation.is_cold_start,
+            last_plan: None,
+            part: None,
         }
     }
 
@@ -231,13 +261,16 @@ impl SchedulerRequest {
     /// Returns `true` if the cluster waits for the result, and not only a client.
     #[must_use]
     pub fn is_urgent(&self) -> bool {
-        matches!(self.about, RequestSubject::Plan)
+        matches!(self.about, RequestSubject::Plan | RequestSubject::Parse(..)) && self.client.is_none()
     }
 
     /// Returns the input of the scheduler, for `paceline explain`. Takes long in a large cluster.
     #[must_use]
     pub fn scheduler_input(&self) -> impl Serialize + use<> {
-        self.situation().for_scheduler()
+        let whole = self.situation();
+        self.part
+            .as_ref()
+            .map_or_else(|| whole.for_scheduler(), |it| it.with_situation(&whole, |it| it.for_scheduler()))
     }
 
     fn situation(&self) -> Situation<'_> {
@@ -249,30 +282,41 @@ impl SchedulerRequest {
             wall_ms: self.wall_ms,
             waiting_for_nodes: self.waiting_for_nodes,
             is_cold_start: self.is_cold_start,
+            others: None,
         }
     }
 
     /// Runs the scheduler. Takes long in a large cluster.
     #[must_use]
     pub fn process(mut self) -> SchedulerResult {
-        let is_for_dc = self.is_urgent();
         let about = std::mem::replace(&mut self.about, RequestSubject::Plan);
-        let situation = self.situation();
-        let mut file = None;
+        let (is_for_dc, last_plan) = (matches!(about, RequestSubject::Plan), self.last_plan.take());
+        let (situation, last) = (self.situation(), last_plan.as_deref());
+        let (mut file, mut part) = (None, None);
         let content = match about {
             RequestSubject::Plan => {
-                ResultContent::Schedule(plan_with_steps(&situation, Pace::Real).map_err(unsafe_refusal))
+                let result = LastPlan::update(last, &situation, |it| plan_with_steps(it, Pace::Real));
+                ResultContent::Schedule(result.map_err(unsafe_refusal).map(|(plan, planned)| {
+                    part = planned;
+                    Arc::new(plan)
+                }))
             }
-            RequestSubject::Reasons(None) => ResultContent::Schedule(schedule_with_reasons(&situation)),
-            RequestSubject::Reasons(Some(schedule)) => {
-                ResultContent::Schedule(Ok(add_reasons(&situation, Schedule::clone(&schedule))))
-            }
+            RequestSubject::Reasons => ResultContent::Schedule(plan_for_clients(last, &situation)),
             RequestSubject::Problems(mut source) => {
-                source.schedule = source.schedule.map(|it| Arc::new(add_reasons(&situation, Arc::unwrap_or_clone(it))));
-                ResultContent::Problems(source.to_problems())
+                source.plan = plan_for_clients(last, &situation).ok();
+                ResultContent::Problems(source.to_problems(), source.plan)
             }
+            RequestSubject::Parse(text, next) => match ProposedFile::parse(&text) {
+                Err(problems) if self.client.is_some() => {
+                    ResultContent::Response(ControlResponse::Invalid { problems })
+                }
+                parsed => {
+                    file = parsed.ok();
+                    ResultContent::Parsed(text, next)
+                }
+            },
             RequestSubject::File(text) => ResultContent::Response(match ProposedFile::parse(&text) {
-                Ok(parsed) => plan_for(&situation, file.insert(parsed)).unwrap_or_else(refusal_response),
+                Ok(parsed) => preview_file(last, &situation, file.insert(parsed)).unwrap_or_else(refusal_response),
                 Err(problems) => ControlResponse::Invalid { problems },
             }),
             RequestSubject::Command(command) => {
@@ -280,21 +324,30 @@ impl SchedulerRequest {
                 ResultContent::Response(preview.unwrap_or_else(refusal_response))
             }
             RequestSubject::Changes(changes, view) => {
-                let preview = preview_changes(&situation, &changes, view).map(ControlResponse::Preview);
-                ResultContent::Response(preview.unwrap_or_else(refusal_response))
+                let preview = on_changed_part(last, &situation, &changes, |it| preview_changes(it, &changes, view));
+                ResultContent::Response(preview.map(ControlResponse::Preview).unwrap_or_else(refusal_response))
             }
             RequestSubject::EndedMove => {
-                ResultContent::Ended(end_move(&situation).or_else(|| completed_move(&situation)))
+                let moves = situation.cib.durable.overrides.passing_moves.iter().map(ToString::to_string);
+                let widen =
+                    |scope: Scope| situation.cib.touched_since(situation.cib, scope.into_iter().chain(moves).collect());
+                let find =
+                    |it: &Situation<'_>, _: Option<&Scope>| Ok::<_, ()>(end_move(it).or_else(|| completed_move(it)));
+                ResultContent::Ended(LastPlan::preview(last, &situation, widen, find).unwrap_or_default())
             }
             RequestSubject::Move(edit) => {
-                ResultContent::Change(check_move(&situation, &edit).map(|()| CibChange::Override(edit)))
+                let change = [CibChange::Override(edit.clone())];
+                let checked = on_changed_part(last, &situation, &change, |it| check_move(it, &edit));
+                ResultContent::Change(checked.map(|()| CibChange::Override(edit)))
             }
             RequestSubject::Reboot(before, after) => {
                 let after = check_reboot(&situation, *after).map(Box::new);
                 ResultContent::Change(after.map(|after| CibChange::Reboots { before, after }))
             }
         };
-        let is_decision = is_for_dc && matches!(&content, ResultContent::Schedule(Ok(it)) if !it.graph.is_empty());
+        let is_decision =
+            is_for_dc && matches!(&content, ResultContent::Schedule(Ok(it)) if !it.schedule.graph.is_empty());
+        self.part = part;
         SchedulerResult { number: self.number, content, file, input: is_decision.then(|| Box::new(self)) }
     }
 }

@@ -10,6 +10,7 @@ mod cancelled_monitors;
 mod chaos;
 mod clones;
 mod cluster;
+mod components;
 mod consent;
 mod dampening;
 mod debug;

@@ -11,7 +11,7 @@
 
 use super::survivors::is_replaced;
 use super::{Situation, unmanaged_at};
-use cib::{AgentAdvice, Cib, History, NodeState, NodeStatus, OperationKey, OperationRecord, PendingOrder, ResourceMap};
+use cib::{Cib, History, NodeState, NodeStatus, OperationKey, OperationRecord, PendingOrder};
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use scheduler::facts::digest;
@@ -22,60 +22,16 @@ use scheduler::situation::{
     sort_operations,
 };
 use std::collections::BTreeMap;
-use std::ptr;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Histories as last converted for each online node.
-#[derive(Default)]
-struct Converted {
-    advice: AgentAdvice,
-    /// Histories in the CIB, and the results of those for which [`is_plain`] held.
-    nodes: BTreeMap<NodeId, (ResourceMap<History>, Vec<PlainResult>)>,
-}
-
-type PlainResult = Option<Arc<ResourceHistory>>;
-
-/// Returns `true` if the input for a history on an online node depends only on the cluster file and the advice.
-fn is_plain(cib: &Cib, id: &ResourceId, history: &History) -> bool {
-    history.failures.is_empty()
-        && !history.was_probed_early()
-        && !cib.status.is_restart_due(id, history)
-        && !cib.status.fenced_for.0.contains_key(id.base_name())
-        && cib::roll_out_of(cib, id).is_none()
-}
-
-/// Converts the plain histories that have changed.
-fn convert_changes(situation: &Situation<'_>, last: Option<Arc<Converted>>) -> Arc<Converted> {
-    let cib = situation.cib;
-    let last = last.filter(|it| it.advice == cib.status.advice).unwrap_or_default();
-    let nodes = cib.status.nodes.online().map(|(node, status)| {
-        let mut known = last.nodes.get(node).into_iter().flat_map(|(old, results)| old.iter().zip(results)).peekable();
-        let results = status.resources.iter().map(|(id, history)| {
-            // Copies of the CIB share the histories that have not changed.
-            let mut earlier = std::iter::from_fn(|| known.next_if(|(it, _)| ptr::eq(it.1, history) || it.0 <= id));
-            let same = earlier.find(|(it, _)| ptr::eq(it.1, history)).and_then(|(_, result)| result.clone());
-            is_plain(cib, id, history).then(|| same.unwrap_or_else(|| resource_history(situation, node, id, history)))
-        });
-        (node.clone(), (status.resources.clone(), results.collect()))
-    });
-    Arc::new(Converted { advice: cib.status.advice.clone(), nodes: nodes.collect() })
-}
-
 /// Returns the status of all nodes, except vote-only nodes and those not seen yet.
 pub(super) fn node_statuses(situation: &Situation<'_>) -> Vec<input::NodeStatus> {
-    let converted = situation.cib.definitions.memo.update(|last| convert_changes(situation, last));
-    let plain = |node| converted.nodes.get(node).map_or(&[][..], |it| &it.1);
     let nodes = situation.cib.status.nodes.iter().filter(|(name, _)| !situation.cib.cluster().is_vote_only(name));
-    nodes.filter_map(|(name, status)| node_status(situation, plain(name), name, status)).collect()
+    nodes.filter_map(|(name, status)| node_status(situation, name, status)).collect()
 }
 
-fn node_status(
-    situation: &Situation<'_>,
-    plain: &[PlainResult],
-    name: &NodeId,
-    status: &NodeStatus,
-) -> Option<input::NodeStatus> {
+fn node_status(situation: &Situation<'_>, name: &NodeId, status: &NodeStatus) -> Option<input::NodeStatus> {
     let member = situation.members.contains(name);
     let blank = input::NodeStatus { id: name.to_string(), name: name.to_string(), ..input::NodeStatus::default() };
     let with = |presence| input::NodeStatus { presence, ..blank };
@@ -113,13 +69,9 @@ fn node_status(
                 let values = vec![attribute_value("maintenance", "true")];
                 node.attributes = vec![AttributeSet { id: "left".to_owned(), values, ..AttributeSet::default() }];
             }
-            let convert = |(at, (id, history))| match plain.get(at) {
-                Some(Some(known)) => Arc::clone(known),
-                _ => resource_history(situation, name, id, history),
-            };
-            let shown =
-                status.resources.iter().enumerate().filter(|(_, it)| member || !is_replaced(situation.cib, name, *it));
-            node.resources = shown.map(convert).collect();
+            let shown = status.resources.iter().filter(|it| member || !is_replaced(situation.cib, name, *it));
+            node.resources = shown.map(|(id, history)| resource_history(situation, name, id, history)).collect();
+            node.other_resources = situation.others.map(|all| all.get(name).copied().unwrap_or(0));
             Some(node)
         }
     }
@@ -241,6 +193,9 @@ fn resource_history(
         over_fencing_limit: situation.cib.fencing().is_spared(id, node),
         unconfirmed: history.ran_when_last_known(),
         is_foreign: !situation.cib.definitions.properties.pacemaker_defaults && history.is_foreign(),
+        awaits_restart: history.setbacks.awaits_recovery()
+            && !history.setbacks.is_crash_loop()
+            && !history.has_failed_start(),
         operations,
     })
 }

@@ -152,7 +152,7 @@ impl<'c> Takeovers<'c> {
 }
 
 /// Returns `true` if the cluster file no longer gives this definition to an instance.
-fn is_old(cib: &Cib, facts: &Facts<'_>, node: &NodeId, id: &ResourceId, started: &Definition) -> bool {
+pub(super) fn is_old(cib: &Cib, facts: &Facts<'_>, node: &NodeId, id: &ResourceId, started: &Definition) -> bool {
     let place = facts.resource_named(id.as_str()).zip(facts.node_named(node.as_str()));
     cib.config.resources.get(id.base_name()) != Some(&started.agent)
         || place.is_some_and(|(at, on)| digest::parameters(facts, at, on, "start", 0) != started.params)

@@ -9,7 +9,7 @@ use super::dependency::{dependencies, reachable};
 use super::{Situation, placement};
 use crate::preview::trial::Trial;
 use api::{HostReport, join_names};
-use cib::Cib;
+use cib::{Cib, ProposedFile};
 use config::written::{AttributeSet, Resource};
 use config::{AgentRef, Config, NodeId, OperationName, ResourceId};
 use membership::Quorum;
@@ -45,7 +45,7 @@ pub(crate) fn needs_validation(new: &Config, old: &Config) -> bool {
 #[derive(Clone, Debug)]
 pub struct Validation {
     me: NodeId,
-    text: String,
+    file: ProposedFile,
     cib: Cib,
     members: BTreeSet<NodeId>,
     quorum: Quorum,
@@ -53,9 +53,9 @@ pub struct Validation {
 }
 
 impl Validation {
-    pub(crate) fn new(me: NodeId, text: String, now: &Situation<'_>) -> Validation {
+    pub(crate) fn new(me: NodeId, file: ProposedFile, now: &Situation<'_>) -> Validation {
         let (cib, members, quorum) = (now.cib.clone(), now.members.clone(), now.quorum.clone());
-        Validation { me, text, cib, members, quorum, wall_ms: now.wall_ms }
+        Validation { me, file, cib, members, quorum, wall_ms: now.wall_ms }
     }
 
     /// Passes the starts of new and changed OCF resources on this node to `validate`, which returns the reasons of
@@ -73,10 +73,11 @@ impl Validation {
             wall_ms: self.wall_ms,
             waiting_for_nodes: false,
             is_cold_start: false,
+            others: None,
         };
         let mut trial = Trial::new(&real);
         // The real change reports the refusal.
-        let Ok(()) = trial.apply_file(self.text, None) else { return };
+        let Ok(()) = trial.apply_file(&self.file) else { return };
         let (situation, cib, config) = (trial.situation(), &trial.cib, &trial.cib.config);
         let changed: BTreeMap<_, _> = redefined(config, &self.cib.config).into_iter().collect();
         let (mut input, _) = scheduler::check::with_promotion_offered(&situation.for_scheduler());

@@ -3,8 +3,8 @@
 use super::forecast::{Forecast, effects, subtract_baseline};
 use super::trial::Trial;
 use super::what_if::{check_move, needs_move_check};
-use crate::planning::Situation;
 use crate::planning::effects::affected_jobs;
+use crate::planning::{LastPlan, Situation};
 use api::control::{OutageKind, Preview, PreviewCommand, Refusal};
 use api::{RebootStage, Reboots, RefusedChange};
 use cib::CibChange;
@@ -27,6 +27,21 @@ fn effects_of_leaving(situation: &Situation<'_>, node: &NodeId) -> Result<Previe
     let mut trial = Trial::new(situation);
     trial.apply(&CibChange::Leaving { node: node.clone() }, None)?;
     effects(&trial)
+}
+
+/// Runs a preview on the components that these changes touch.
+pub(crate) fn on_changed_part<T>(
+    last: Option<&LastPlan>,
+    situation: &Situation<'_>,
+    changes: &[CibChange],
+    preview: impl Fn(&Situation<'_>) -> Result<T, RefusedChange>,
+) -> Result<T, RefusedChange> {
+    let widen = |scope| {
+        let mut trial = Trial::new(situation);
+        changes.iter().try_for_each(|it| trial.apply(it, None)).ok()?;
+        trial.cib.touched_since(situation.cib, scope)
+    };
+    LastPlan::preview(last, situation, widen, |part, _| preview(part))
 }
 
 /// Returns the effects of the changes of a request in this view, or the reason for which the cluster would refuse them.

@@ -6,7 +6,7 @@ use super::what_if::unsafe_refusal;
 use crate::node::unmanaged::changed_rules;
 use crate::planning::Situation;
 use crate::planning::roll_out::{Pace, plan_with_steps};
-use crate::schedule::{ActionKind, Graph, Schedule, TargetPlace};
+use crate::schedule::{ActionKind, Graph, Places, Schedule, TargetPlace};
 use api::{Author, RefusedChange};
 use cib::{Activity, Applied, ChangeOrigin, Cib, CibChange, NodeState, OperationKey, ProposedFile, ViewContext};
 use config::{NodeId, OperationName, ResourceId};
@@ -59,10 +59,11 @@ impl<'a> Trial<'a> {
     }
 
     /// Applies a cluster file, even without quorum. Its new agents have no metadata.
-    pub(crate) fn apply_file(&mut self, text: String, file: Option<&ProposedFile>) -> Result<(), RefusedChange> {
+    pub(crate) fn apply_file(&mut self, file: &ProposedFile) -> Result<(), RefusedChange> {
+        let text = file.text.clone();
         let author = Author { user: String::new(), node: self.origin.node.clone(), wall_ms: self.wall_ms };
         self.context.quorate = true;
-        self.apply(&CibChange::Configure { view: self.context.view, base: None, text, author }, file)?;
+        self.apply(&CibChange::Configure { view: self.context.view, base: None, text, author }, Some(file))?;
         self.context.quorate = self.quorum.quorate;
         while let Some(agent) = self.cib.fencing().unread_fence_agent().map(str::to_owned) {
             self.cib.status.fencing.agents.insert(agent, None);
@@ -205,7 +206,7 @@ impl<'a> Trial<'a> {
 /// others. Returns `true` if there are any.
 pub(super) fn assume_scores(
     cib: &mut Cib,
-    plan: &BTreeMap<ResourceId, Vec<TargetPlace>>,
+    plan: &Places,
     is_selected: impl Fn(&ResourceId, &[TargetPlace]) -> bool,
 ) -> bool {
     let mut has_changed = false;

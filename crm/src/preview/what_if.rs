@@ -5,24 +5,37 @@ use super::trial::{Trial, assume_scores, has_primary};
 use crate::host_check::HostNeeds;
 use crate::planning::effects::operations;
 use crate::planning::roll_out::{Pace, is_on, plan_with_steps};
-use crate::planning::{self, Situation, exclusion_reason, unmanaged_at};
-use crate::schedule::{MisplacedResource, Schedule, TargetPlace, format_reasons};
-use crate::summary::{is_managed, misplaced_resources};
+use crate::planning::{self, LastPlan, Situation, exclusion_reason, unmanaged_at};
+use crate::schedule::{Details, MisplacedResource, Places, Schedule, TargetPlace, format_reasons};
+use crate::summary::{derive_rows, is_managed, misplaced_resources};
 use api::control::{ControlResponse, PlannedAction, Refusal};
 use api::{OverrideEdit, RefusedChange, join_names};
 use cib::{Cib, CibChange, NodeState, ProposedFile};
-use config::{NodeId, NodeMode, OperationName, ResourceId};
+use config::{NodeId, NodeMode, OperationName, ResourceId, Scope};
 use membership::Incarnation;
 use std::cell::LazyCell;
-use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Returns the plan for the summary, with its rows.
+pub(crate) fn plan_for_clients(last: Option<&LastPlan>, now: &Situation<'_>) -> Result<Arc<LastPlan>, RefusedChange> {
+    let (mut plan, part) = LastPlan::update(last, now, schedule_with_reasons)?;
+    let known = last.zip(part.as_ref().map(|it| &it.scope));
+    plan.rows = derive_rows(now.cib, Some(&plan.schedule), (now.quorum.quorate, now.wall_ms), known);
+    Ok(Arc::new(plan))
+}
 
 /// Returns the schedule, with the reasons why resources run nowhere or stay where they should not be.
 pub(crate) fn schedule_with_reasons(situation: &Situation<'_>) -> Result<Schedule, RefusedChange> {
-    run_scheduler(situation).map(|schedule| add_reasons(situation, schedule))
+    let mut schedule = add_reasons(situation, run_scheduler(situation)?);
+    let Details { staying, after_jobs, if_managed, unpromoted, outdated } = &schedule.details;
+    let names = staying.keys().chain(after_jobs.keys()).chain(if_managed.keys()).chain(unpromoted.keys());
+    let names = names.chain(outdated.keys().map(|it| &it.1)).map(|it| it.base_name().to_owned());
+    schedule.unsettled = schedule.unsettled.take().map(|it| it.into_iter().chain(names).collect());
+    Ok(schedule)
 }
 
 /// Adds to a schedule the reasons why resources run nowhere, or stay where they should not be.
-pub(crate) fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> Schedule {
+fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> Schedule {
     let is_down = |name: &ResourceId, places: &[_]| places.is_empty() || schedule.intended.contains(name);
     let nowhere = schedule.placement.iter().filter(|(name, places)| is_down(name, places));
     let staying = misplaced_resources(situation.cib, &schedule);
@@ -31,7 +44,7 @@ pub(crate) fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> 
         if let Some(node) = staying.get(&resource).cloned() {
             schedule.details.staying.insert(resource, MisplacedResource { node, because });
         } else {
-            schedule.reasons.insert(resource, vec![because]);
+            schedule.reasons.set(&resource, Some(vec![because]));
         }
     }
     schedule.details.after_jobs = moves_after_jobs(situation, &schedule);
@@ -42,9 +55,9 @@ pub(crate) fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> 
 }
 
 /// Returns the target nodes that would be different without the running jobs.
-fn moves_after_jobs(situation: &Situation<'_>, schedule: &Schedule) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
+fn moves_after_jobs(situation: &Situation<'_>, schedule: &Schedule) -> Places {
     if situation.cib.jobs().running().next().is_none() {
-        return BTreeMap::new();
+        return Places::default();
     }
     let mut cib = situation.cib.clone();
     cib.durable.jobs.clear();
@@ -55,14 +68,14 @@ fn moves_after_jobs(situation: &Situation<'_>, schedule: &Schedule) -> BTreeMap<
 
 /// Returns the target nodes that clones would have if they were managed on all nodes. The real plan has no place for an
 /// unmanaged instance that does not run.
-fn place_unmanaged_clones(situation: &Situation<'_>) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
+fn place_unmanaged_clones(situation: &Situation<'_>) -> Places {
     let (cib, settings) = (situation.cib, planning::settings_at(situation.cib, situation.wall_ms));
     let clones = cib.definitions.clones();
     let is_unmanaged_clone = |name: &ResourceId| {
         clones.contains_key(name.as_str()) && !cib.config.nodes.keys().all(|it| is_managed(settings.facts(), it, name))
     };
     if !cib.config.resources.keys().any(is_unmanaged_clone) {
-        return BTreeMap::new();
+        return Places::default();
     }
     let mut placement = planning::placement_if_managed(situation, &[NodeMode::Maintenance]);
     placement.retain(|name, _| is_unmanaged_clone(name));
@@ -77,12 +90,26 @@ fn unpromoted_clones(cib: &Cib, schedule: &Schedule) -> Vec<ResourceId> {
 }
 
 /// Returns the differences and actions that a new cluster file would cause.
-pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Result<ControlResponse, RefusedChange> {
+pub(crate) fn preview_file(
+    last: Option<&LastPlan>,
+    situation: &Situation<'_>,
+    file: &ProposedFile,
+) -> Result<ControlResponse, RefusedChange> {
+    // The reply lists all resources that run nowhere.
+    let stopped = last.into_iter().flat_map(|it| &it.schedule.intended).map(ToString::to_string);
+    let widen = |scope: Scope| situation.cib.touched_by(&file.config, scope.into_iter().chain(stopped).collect());
+    LastPlan::preview(last, situation, widen, |part, scope| match scope {
+        Some(scope) => plan_for(part, &ProposedFile { config: Arc::new(file.config.select(scope)), ..file.clone() }),
+        None => plan_for(part, file),
+    })
+}
+
+fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Result<ControlResponse, RefusedChange> {
     let config = &file.config;
     let now = situation.cib;
     let mut differences = config::diff(&now.config, config);
     let mut trial = Trial::new(situation);
-    trial.apply_file(file.text.clone(), Some(file))?;
+    trial.apply_file(file)?;
     let cib = &trial.cib;
     for name in unmanaged_at(cib, situation.wall_ms).iter().filter(|name| cib.is_stopping(name)) {
         let nodes = cib.status.nodes.active_nodes(name);
@@ -188,7 +215,7 @@ fn placement_obstacle(moved: &Situation<'_>, schedule: &Schedule, name: &Resourc
     let cib = moved.cib;
     let around = cib.definitions.enclosing_chain(name.as_str());
     let is_promotable = cib.definitions.promotable_clone(name).is_some();
-    let mut places = schedule.placement[name].iter().filter(|it| it.promoted || !is_promotable);
+    let mut places = schedule.placement.get(name).into_iter().flatten().filter(|it| it.promoted || !is_promotable);
     let unmanaged = places.find(|it| cib.cluster().is_unmanaged(&it.node, name));
     let is_related = |other: &ResourceId| around.first().is_some_and(|top| top.chain(other.as_str()).is_some());
     let rival = cib.durable.overrides.moves.iter().find(|(other, to)| *to != node && is_related(other));
@@ -237,7 +264,7 @@ pub(crate) fn completed_move(situation: &Situation<'_>) -> Option<OverrideEdit> 
         edit.apply_to(&mut copy.durable.overrides);
         let schedule = run_scheduler(&Situation { cib: &copy, ..*situation }).ok()?;
         let promotable = situation.cib.definitions.promotable_clone(resource).is_some();
-        let is_there = |placement: &BTreeMap<ResourceId, Vec<TargetPlace>>| {
+        let is_there = |placement: &Places| {
             moved_primitives(situation.cib, &schedule, resource).iter().all(|primitive| {
                 let places = placement.get(primitive).map(Vec::as_slice).unwrap_or_default();
                 places.iter().any(|place| place.node == *at && (place.promoted || !promotable))
@@ -249,7 +276,7 @@ pub(crate) fn completed_move(situation: &Situation<'_>) -> Option<OverrideEdit> 
 }
 
 /// Returns where resources would run after all maintenance, when all nodes are back and their replicas have caught up.
-fn placement_with_all_nodes(situation: &Situation<'_>, mut cib: Cib) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
+fn placement_with_all_nodes(situation: &Situation<'_>, mut cib: Cib) -> Places {
     cib.durable.reboots = api::Reboots::default();
     cib.durable.roll_outs.values_mut().for_each(|it| it.bans.clear());
     let mut members = situation.members.clone();

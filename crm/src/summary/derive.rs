@@ -1,6 +1,5 @@
 //! Derives a [`Summary`] from the CIB, the view and the last schedule.
 
-use super::rows::summarize_resources;
 use crate::controller::WorkLeft;
 use crate::planning::settings_at;
 use crate::schedule::Schedule;
@@ -17,7 +16,6 @@ use resource_agents::{ActionReport, first_error};
 use scheduler::facts::Facts;
 use scheduler::situation::InstanceId;
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 /// Data for a summary that the CIB does not contain.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,18 +62,17 @@ pub(crate) fn is_managed(now: &Facts<'_>, node: &NodeId, resource: &ResourceId) 
 /// Returns the summary from the perspective of one node.
 pub(crate) fn summarize(
     cib: &Cib,
-    schedule: Option<&Arc<Schedule>>,
+    schedule: Option<&Schedule>,
+    mut resources: Vec<ResourceSummary>,
     risks: Vec<Risk>,
     context: &SummaryContext,
 ) -> Summary {
     let roll = cib.votes().roll();
     let nobody = roll.settled.tally(|_| false, false);
-    let quorate = context.quorum.as_ref().is_some_and(|quorum| quorum.quorate);
     let nobody = || Quorum { expected: nobody.expected, needed: nobody.needed, ..Quorum::default() };
     let settings = settings_at(cib, context.wall_ms);
-    let (now, mut resources) = (settings.facts(), summarize_resources(cib, &settings, schedule, quorate));
+    let now = settings.facts();
     super::replication::add_replication(cib, &mut resources);
-    let schedule = schedule.map(|it| &**it);
     let failures = failures(cib, now, schedule, context.wall_ms);
     note_unproven_recoveries(&mut resources, &failures, context.wall_ms);
     let roll_outs = cib.durable.roll_outs.iter().filter(|(_, it)| it.is_running());

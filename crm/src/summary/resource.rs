@@ -212,7 +212,7 @@ pub(super) fn summarize_resource(
         address: if let AgentRef::Service(Service::Address(it)) = agent { Some(it.to_string()) } else { None },
         unit: if let AgentRef::Service(Service::Unit(it)) = agent { Some(it.clone()) } else { None },
         with: Vec::new(),
-        line: cib.config.resource_lines.get(name).copied(),
+        line: None,
         name: name.clone(),
         group: None,
         clone: None,

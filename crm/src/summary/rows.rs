@@ -1,119 +1,50 @@
-//! Rows of the resources in a summary. Only those whose input has changed are derived again.
+//! Rows of the resources in a summary. The last plan has those of the components that have not changed.
 
 use super::resource::summarize_resource;
-use crate::planning::Settings;
-use crate::schedule::{Details, Schedule};
+use crate::planning::{LastPlan, settings_at};
+use crate::schedule::Schedule;
 use api::summary::ResourceSummary;
-use cib::{Cib, Durable, InstanceHistory, NodeStatus, Status};
-use config::ResourceId;
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Weak};
+use cib::Cib;
+use config::{ResourceId, Scope};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
-/// Rows of the last summary, with their input.
-struct Rows {
-    rows: Vec<Arc<ResourceSummary>>,
-    settings: Weak<Settings>,
-    durable: Durable,
-    status: Status,
-    schedule: Option<Arc<Schedule>>,
-    quorate: bool,
-}
+/// Row of each primitive, in the order of `status`.
+pub(crate) type Rows = Vec<Arc<ResourceSummary>>;
 
-/// Returns a row for each primitive.
-pub(super) fn summarize_resources(
+/// Returns the rows. `known` is a plan with rows, and the resources for which these may not hold.
+pub(crate) fn derive_rows(
     cib: &Cib,
-    settings: &Arc<Settings>,
-    schedule: Option<&Arc<Schedule>>,
-    quorate: bool,
-) -> Vec<ResourceSummary> {
-    let blocked = cib.fencing().blocked_by_limit();
-    let derive = |name: &ResourceId, known: &[InstanceHistory<'_>]| {
-        summarize_resource(cib, settings.facts(), name, known, &blocked, schedule.map(|it| &**it), quorate)
-    };
-    let update = |old: &Arc<ResourceSummary>| {
-        let ResourceSummary { name, group, clone, with, .. } = ResourceSummary::clone(old);
+    schedule: Option<&Schedule>,
+    (quorate, wall_ms): (bool, u64),
+    known: Option<(&LastPlan, &Scope)>,
+) -> Rows {
+    let (settings, blocked) = (settings_at(cib, wall_ms), cib.fencing().blocked_by_limit());
+    let derive = |name: &ResourceId| {
         let known = Vec::from_iter(cib.status.nodes.histories_of(name.as_str()));
-        Arc::new(ResourceSummary { group, clone, with, ..derive(&name, &known) })
+        summarize_resource(cib, settings.facts(), name, &known, &blocked, schedule, quorate)
     };
-    let new = cib.definitions.memo.update::<Rows>(|last| {
-        let (settings, durable, status) = (Arc::downgrade(settings), cib.durable.clone(), cib.status.clone());
-        let new = Rows { rows: Vec::new(), settings, durable, status, schedule: schedule.cloned(), quorate };
-        let updated = last.and_then(|last| {
-            let names = changed_resources(&last, &new)?;
-            Some(
-                last.rows
-                    .iter()
-                    .map(|it| if names.contains(it.name.as_str()) { update(it) } else { it.clone() })
-                    .collect(),
-            )
-        });
-        Arc::new(Rows { rows: updated.unwrap_or_else(|| derive_all(cib, derive)), ..new })
-    });
-    new.rows.iter().map(|it| ResourceSummary::clone(it)).collect()
-}
-
-/// Returns the resources whose rows may differ; `None` for all.
-fn changed_resources<'r>(old: &'r Rows, new: &'r Rows) -> Option<BTreeSet<&'r str>> {
-    let common = |it: &'r Rows| {
-        (
-            it.settings.as_ptr(),
-            it.quorate,
-            it.schedule.as_ref().map(|it| &it.standby),
-            &it.durable,
-            common_status(&it.status),
-        )
-    };
-    if common(old) != common(new) {
-        return None;
+    if let Some((plan, scope)) = known.filter(|(plan, _)| Arc::ptr_eq(&plan.cib.definitions, &cib.definitions)) {
+        let update = |old: &ResourceSummary| {
+            let ResourceSummary { name, group, clone, with, line, .. } = old.clone();
+            Arc::new(ResourceSummary { group, clone, with, line, ..derive(&name) })
+        };
+        return plan
+            .rows
+            .iter()
+            .map(|it| if scope.contains(it.name.as_str()) { update(it) } else { it.clone() })
+            .collect();
     }
-    let mut names = Vec::from_iter(old.status.nodes.differences(&new.status.nodes));
-    names.extend(changed_keys(&old.status.restarts, &new.status.restarts));
-    names.extend(changed_keys(&old.status.unverified, &new.status.unverified));
-    if let Some((old, new)) = old.schedule.as_ref().zip(new.schedule.as_ref()).filter(|it| !Arc::ptr_eq(it.0, it.1)) {
-        names.extend(changed_keys(&old.placement, &new.placement).chain(changed_keys(&old.reasons, &new.reasons)));
-        names.extend(changed_keys(&old.details.if_managed, &new.details.if_managed));
-        names.extend(old.intended.symmetric_difference(&new.intended));
-        for it in [old, new] {
-            let Details { staying, unpromoted, after_jobs, outdated, .. } = &it.details;
-            names.extend(staying.keys().chain(unpromoted.keys()).chain(after_jobs.keys()).chain(it.frozen.keys()));
-            names.extend(it.waits.resources().chain(outdated.keys().map(|it| &it.1)));
-        }
-    }
-    Some(names.into_iter().map(ResourceId::base_name).collect())
-}
-
-/// Returns the status without what belongs to single resources, and without counters that no row shows.
-fn common_status(status: &Status) -> Status {
-    let (calls, restarts, unverified, counters, incidents) = Default::default();
-    let mut common = Status { calls, restarts, unverified, counters, incidents, ..status.clone() };
-    for NodeStatus { resources, attributes, dampened, last_report, .. } in common.nodes.values_mut() {
-        (*resources, *attributes, *dampened, *last_report) = Default::default();
-    }
-    common
-}
-
-/// Returns the keys whose values differ.
-fn changed_keys<'m, V: PartialEq>(
-    old: &'m BTreeMap<ResourceId, V>,
-    new: &'m BTreeMap<ResourceId, V>,
-) -> impl Iterator<Item = &'m ResourceId> {
-    let rest = old.keys().skip(new.len()).chain(new.keys().skip(old.len()));
-    let moved = old.iter().zip(new).filter(|(one, other)| one != other).flat_map(|(one, other)| [one.0, other.0]);
-    moved.chain(rest).filter(|name| old.get(*name) != new.get(*name))
-}
-
-fn derive_all(
-    cib: &Cib,
-    derive: impl Fn(&ResourceId, &[InstanceHistory<'_>]) -> ResourceSummary,
-) -> Vec<Arc<ResourceSummary>> {
-    let (known, clones) = (cib.status.nodes.histories_by_resource(), cib.definitions.clones());
-    let primaries = colocation_primaries(cib);
+    // An edit can change the position of any row.
+    let kept = known.iter().flat_map(|(plan, scope)| plan.rows.iter().filter(|it| !scope.contains(it.name.as_str())));
+    let kept = BTreeMap::from_iter(kept.map(|it| (&it.name, it)));
+    let (clones, primaries) = (cib.definitions.clones(), colocation_primaries(cib));
     let rows = shown_primitives(&cib.config).map(|(name, group)| {
         let clone = clones.get(name.as_str()).and_then(|clone| ResourceId::new(&clone.id).ok());
         let names = [Some(name), group.as_ref(), clone.as_ref()];
         let with = names.iter().flatten().filter_map(|it| primaries.get(it.as_str())).flatten().cloned().collect();
-        let known = known.get(name.as_str()).map(Vec::as_slice).unwrap_or_default();
-        Arc::new(ResourceSummary { group, clone, with, ..derive(name, known) })
+        let row = kept.get(name).map_or_else(|| derive(name), |it| ResourceSummary::clone(it));
+        Arc::new(ResourceSummary { group, clone, with, line: cib.config.resource_lines.get(name).copied(), ..row })
     });
     rows.collect()
 }

@@ -1,8 +1,9 @@
 //! Input of a summary. It shares the state of the node, so that another thread can do the work.
 
 use super::derive::summarize;
+use super::rows::{Rows, derive_rows};
 use super::{SummaryContext, cluster_risks};
-use crate::schedule::Schedule;
+use crate::planning::LastPlan;
 use api::control::ControlResponse;
 use api::problem::{Problem, find_problems};
 use api::risk::Risk;
@@ -14,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// Complete input of a summary.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct SummarySource {
     pub(crate) context: SummaryContext,
     pub(crate) own_risks: Vec<Risk>,
@@ -22,7 +23,7 @@ pub struct SummarySource {
     /// Times at which this node has first noticed risks and missing nodes, by their keys. Milliseconds since 1970.
     pub(crate) began_ms: BTreeMap<String, u64>,
     pub(crate) cib: Cib,
-    pub(crate) schedule: Option<Arc<Schedule>>,
+    pub(crate) plan: Option<Arc<LastPlan>>,
 }
 
 impl SummarySource {
@@ -33,9 +34,10 @@ impl SummarySource {
     }
 
     fn to_summary(&self) -> Summary {
-        let SummarySource { context, own_risks, outages, began_ms, cib, schedule } = self;
+        let SummarySource { context, own_risks, outages, began_ms, cib, plan } = self;
         let risks = cluster_risks(cib, context.quorum.as_ref(), own_risks.clone(), context.wall_ms);
-        let mut summary = summarize(cib, schedule.as_ref(), risks, context);
+        let rows = self.rows(plan.as_deref()).into_iter().map(Arc::unwrap_or_clone).collect();
+        let mut summary = summarize(cib, plan.as_ref().map(|it| &*it.schedule), rows, risks, context);
         summary.resources.iter_mut().for_each(|it| it.outage = outages.get(&it.name).cloned());
         summary.problems = find_problems(&summary, context.wall_ms);
         for it in summary.problems.iter_mut().filter(|it| it.down.is_empty()) {
@@ -52,11 +54,17 @@ impl SummarySource {
         (summary.problems, ages.filter(|age| *age < RECOVERY_TIME).map(|age| RECOVERY_TIME - age).min())
     }
 
-    /// Returns `true` if `later` has the same state, in the same second. Rules know no shorter times.
-    #[must_use]
-    pub fn is_valid_for(&self, later: &SummarySource) -> bool {
-        let mut same = self.clone();
-        same.context.wall_ms = later.context.wall_ms;
-        self.context.wall_ms / 1000 == later.context.wall_ms / 1000 && same == *later
+    /// Returns the rows, with those of the plan `known` where they hold.
+    fn rows(&self, known: Option<&LastPlan>) -> Rows {
+        let SummaryContext { quorum, wall_ms, .. } = &self.context;
+        let scope = known.and_then(|it| it.touched_in(&self.cib, quorum.as_ref()?, *wall_ms));
+        let (schedule, quorate) =
+            (self.plan.as_ref().map(|it| &*it.schedule), quorum.as_ref().is_some_and(|it| it.quorate));
+        derive_rows(&self.cib, schedule, (quorate, *wall_ms), known.zip(scope.as_ref()))
+    }
+
+    /// Law for tests: returns `true` if the rows equal new ones.
+    pub(crate) fn has_current_rows(&self) -> bool {
+        self.rows(self.plan.as_deref()) == self.rows(None)
     }
 }

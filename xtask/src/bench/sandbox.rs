@@ -7,6 +7,9 @@ use std::process::{Command, Stdio};
 
 pub(super) const NODES: [&str; 3] = ["alpha", "beta", "gamma"];
 
+/// Lets `--wait` end with the start.
+const NO_OBSERVATION: &str = "[defaults.resource]\nmin-healthy-time = '0s'\n";
+
 /// OCF agent of a service that consists of a file.
 const AGENT: &str = r#"#!/bin/sh
 case $1 in
@@ -53,17 +56,22 @@ impl SandboxCluster {
     pub(super) fn start(programs: &Path, token: &str, needs_agent: bool) -> Result<SandboxCluster> {
         let base = std::env::temp_dir().join(format!("paceline-bench-{}", std::process::id()));
         let mut head = format!(
-            "[defaults.resource]\nmin-healthy-time = '0s'\n\
-             [cluster]\nname = 'bench'\ntoken = '{token}'\n[fencing.f]\nagent = 'fence_dummy'\nnodes = {NODES:?}\n"
+            "{NO_OBSERVATION}[cluster]\nname = 'bench'\ntoken = '{token}'\n[fencing.f]\nagent = 'fence_dummy'\nnodes = {NODES:?}\n"
         );
         head.extend((1..).zip(NODES).map(|(at, node)| format!("[nodes.{node}]\naddresses = ['127.0.0.{at}']\n")));
-        let cluster = SandboxCluster { programs: std::path::absolute(programs)?, base, head };
+        let mut cluster = SandboxCluster { programs: std::path::absolute(programs)?, base, head };
         std::fs::create_dir_all(cluster.services_directory())
             .context("cannot create the directory of the benchmark")?;
         if needs_agent {
             cluster.write_agent()?;
         }
         std::fs::write(cluster.base.join("cluster.toml"), &cluster.head)?;
+        // An old baseline lacks this option.
+        if cluster.run_paceline(&["validate", "cluster.toml"]).is_err_and(|it| it.to_string().contains("has no option"))
+        {
+            cluster.head = cluster.head.replace(NO_OBSERVATION, "");
+            std::fs::write(cluster.base.join("cluster.toml"), &cluster.head)?;
+        }
         cluster.run_paceline(&["sandbox", "up", "cluster.toml"])?;
         cluster.run_paceline(&["wait"])?;
         Ok(cluster)

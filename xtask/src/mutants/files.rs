@@ -2,6 +2,7 @@
 
 use super::{Mutant, mutant};
 
+const COMPONENT: &str = "config/src/component.rs";
 const HOLD: &str = "crm/src/planning/hold.rs";
 
 /// All mutants. Their files are relative to the root of the project.
@@ -37,6 +38,9 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "started.params.extend(digest::operation_parameters(self.facts, at, place, name.as_str(), 0));",
         "",
     ),
+    // Partial plans.
+    mutant("orders join no components", COMPONENT, "links.extend(orders.iter().map(Link::names));", ""),
+    mutant("colocations join no components", COMPONENT, "links.extend(colocations.iter().map(Link::names));", ""),
     // Actions that must wait.
     mutant("an action does not wait for an order in progress", HOLD, "pending.get(&at).cloned()", "None"),
     mutant("what follows a held action does not wait for it", HOLD, "add_consequences(facts, actions, &mut held);", ""),

@@ -1,10 +1,11 @@
 //! Structure and options of resources according to the cluster file: the group and the clone around a primitive.
 
+use super::service_name::SCORE_PREFIX;
 use crate::Memo;
 use config::written::{AttributeSet, Condition, Resource, ResourceKind, certainly_applies, possible_values};
 use config::{
-    AgentRef, Config, Discovery, Location, LocationPreference, LocationSubject, MetaAttributes, NodeId, Requires,
-    ResourceId,
+    AgentRef, Components, Config, Discovery, Location, LocationPreference, LocationSubject, MetaAttributes, NodeId,
+    PlacementStrategy, Requires, ResourceId,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
@@ -26,6 +27,10 @@ pub struct Definitions {
     pub(crate) has_migration: bool,
     /// Node attributes that the cluster file uses.
     attributes: Arc<BTreeSet<String>>,
+    pub(crate) components: Arc<Components>,
+    /// `false` if any resource can decide the place of any other: by capacities, as the host of a guest, or by its
+    /// position in the file, as in Pacemaker.
+    pub(crate) is_divisible: bool,
     /// `true` if a rule depends on the time.
     pub has_dates: bool,
     /// Last results that were derived with these definitions.
@@ -58,7 +63,12 @@ impl Definitions {
         }
         let has_migration = has_option(&config, |it| it.allow_migrate == Some(true));
         let attributes = Arc::new(config.written.used_attributes());
+        let mut strategies = config.written.properties.iter().filter_map(|it| it.values.placement_strategy);
         let indexed = Definitions {
+            components: Arc::new(Components::new(&config.written)),
+            is_divisible: strategies.all(|it| it == PlacementStrategy::Default)
+                && config.guests().next().is_none()
+                && config.written.counts_running,
             has_dates: config.written.conditions().iter().any(|it| matches!(it, Condition::Date { .. })),
             memo: Memo::default(),
             config,
@@ -74,9 +84,14 @@ impl Definitions {
     /// Returns `true` if a plan can depend on a node attribute.
     #[must_use]
     pub fn reads_attribute(&self, name: &str) -> bool {
+        name.starts_with(SCORE_PREFIX) || self.all_read_attribute(name)
+    }
+
+    /// Returns `true` if a node attribute can affect any resource. A promotion score usually affects only its own.
+    pub(crate) fn all_read_attribute(&self, name: &str) -> bool {
         // From `%1` on, a name depends on the resource that a pattern has matched.
         let is_meant = |used: &String| used.split_once('%').map_or(used == name, |(start, _)| name.starts_with(start));
-        scheduler::facts::is_special_attribute(name)
+        scheduler::facts::is_special_attribute(name) && !name.starts_with(SCORE_PREFIX)
             || name.starts_with(api::OUTDATED_COPY)
             || self.attributes.iter().any(is_meant)
     }

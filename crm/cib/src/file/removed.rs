@@ -147,7 +147,7 @@ impl Cib {
         let waiting = self.durable.new_resources.iter().map(|name| renames.get(name).unwrap_or(name));
         let waiting = waiting.filter(|name| !started.contains(*name) && self.config.resources.contains_key(*name));
         let changed = before.with_names(renames).new_in(&self.config);
-        self.durable.new_resources = waiting.chain(&changed).cloned().collect();
+        self.durable.new_resources = Arc::new(waiting.chain(&changed).cloned().collect());
         // The file may have corrected a path.
         for name in &changed {
             let lacks_agent =

@@ -14,9 +14,10 @@ use resource_agents::Operation;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// Prefix of the node attributes in which agents store promotion scores. The name of the service follows.
-const SCORE_PREFIX: &str = "master-";
+pub(crate) const SCORE_PREFIX: &str = "master-";
 
 /// Names of services that differ from the names of their resources, by resource. No two services have the same name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -116,7 +117,7 @@ impl Status {
         name_keys(&mut self.restarts, name);
         name_keys(&mut self.unverified, name);
         self.stopped = self.stopped.iter().map(name).collect();
-        self.started = self.started.iter().map(name).collect();
+        self.started = Arc::new(self.started.iter().map(name).collect());
         self.incidents.name_resources(name);
     }
 }

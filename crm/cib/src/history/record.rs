@@ -206,7 +206,10 @@ impl Cib {
             return Err(format!("a quorum must first store that {resource} may run on {target}"));
         }
         if name.brings_up() || *name == OperationName::Reload {
-            self.status.started.extend(self.durable.new_resources.get(resource.base_name()).cloned());
+            let name = self.durable.new_resources.get(resource.base_name());
+            if let Some(name) = name.filter(|it| !self.status.started.contains(*it)) {
+                std::sync::Arc::make_mut(&mut self.status.started).insert(name.clone());
+            }
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.get_or_default(resource);

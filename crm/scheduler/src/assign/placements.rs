@@ -6,6 +6,7 @@ use super::Outlook;
 use super::utilization::Capacities;
 use crate::facts::Facts;
 use crate::index::{NodeIx, ResourceIx};
+use crate::role::Role;
 
 /// Nodes chosen so far, and the expected state and remaining capacity of all nodes.
 pub(super) struct Placements<'d> {
@@ -21,11 +22,18 @@ pub(super) struct Placements<'d> {
     /// By node: expected state, and whether the node can run resources in this state.
     outlook: Vec<Outlook>,
     usable: Vec<bool>,
-    /// By node: number of primitives assigned to it.
+    /// By node: number of primitives assigned to it, and of the sticky ones that run there and are not assigned yet.
     load: Vec<u32>,
     /// By node: rank in the order of names.
     name_order: Vec<u32>,
     capacities: Capacities,
+}
+
+/// Returns the node on which a primitive counts until it is assigned.
+fn expected_node(facts: &Facts<'_>, resource: ResourceIx) -> Option<NodeIx> {
+    let it = &facts[resource];
+    let stays = !it.removed && (it.meta.target_role != Some(Role::Stopped) || !it.managed);
+    it.on.first().copied().filter(|_| it.is_primitive() && stays && facts.is_sticky(resource))
 }
 
 impl<'d> Placements<'d> {
@@ -44,7 +52,7 @@ impl<'d> Placements<'d> {
             instances: vec![Vec::new(); resources],
             outlook: vec![Outlook::default(); nodes],
             usable: vec![false; nodes],
-            load: vec![0; nodes],
+            load: facts.nodes.iter().map(|node| node.other_resources).collect(),
             name_order,
             capacities: Capacities::new(facts),
         };
@@ -52,6 +60,7 @@ impl<'d> Placements<'d> {
             let &crate::facts::node::Node { online, shutdown, unclean, .. } = &facts[node];
             placements.set_outlook(node, Outlook { online, shutdown, unclean });
         }
+        facts.all_resources().filter_map(|it| expected_node(facts, it)).for_each(|it| placements.load[it.at()] += 1);
         placements
     }
 
@@ -104,6 +113,7 @@ impl<'d> Placements<'d> {
         self.unassign(primitive);
         self.assigned[primitive.at()] = true;
         self.node[primitive.at()] = choice;
+        expected_node(self.facts, primitive).into_iter().for_each(|node| self.load[node.at()] -= 1);
         if let Some((node, _)) = choice {
             self.load[node.at()] += 1;
             self.capacities.subtract(self.facts, node, primitive);
@@ -118,7 +128,9 @@ impl<'d> Placements<'d> {
     /// Reverts the assignment of a resource and all its parts.
     pub(crate) fn unassign(&mut self, resource: ResourceIx) {
         self.facts.each_part(resource, &mut |part| {
-            self.assigned[part.at()] = false;
+            if std::mem::take(&mut self.assigned[part.at()]) {
+                expected_node(self.facts, part).into_iter().for_each(|node| self.load[node.at()] += 1);
+            }
             if let Some((node, _)) = self.node[part.at()].take() {
                 self.load[node.at()] -= 1;
                 self.capacities.add_back(self.facts, node, part);

@@ -156,7 +156,9 @@ impl Draft<'_> {
     fn choose_node(&mut self, resource: ResourceIx, prefer: Option<NodeIx>) -> Option<(NodeIx, i32)> {
         let freest = self.apply_capacity(resource);
         self.apply_spread(resource);
-        let current = self.facts.current_node(resource);
+        // A service that is stopped for the pause before its restart has no stickiness.
+        let mut failed = self.facts[resource].history.iter().filter(|(_, it)| it.awaits_restart).map(|(node, _)| *node);
+        let current = self.facts.current_node(resource).or_else(|| failed.find(|_| self.facts.is_sticky(resource)));
         let best = self.placed.best_node(self.scores.row(resource), current)?;
         let score = |node| self.scores[(resource, node)];
         let as_good = |&node: &NodeIx| score(node) >= score(best).max(0) && self.placed.is_usable(node);
@@ -172,7 +174,7 @@ impl Draft<'_> {
         let unique = here.unique && here.parent.is_some_and(|parent| self.facts[parent].is_clone());
         let score = self.scores[(resource, best)];
         let as_good = |&node: &NodeIx| self.placed.is_usable(node) && self.scores[(resource, node)] == score;
-        if unique || score <= 0 || !self.placed.is_usable(best) {
+        if unique || score < 0 || score == 0 && !self.facts.is_sticky(resource) || !self.placed.is_usable(best) {
             best
         } else {
             current.filter(as_good).unwrap_or(best)

@@ -39,6 +39,8 @@ pub struct Node {
     pub utilization: BTreeMap<String, i64>,
     /// Sum of the node's health attributes. Resources with `allow-unhealthy-nodes` may ignore it.
     pub health: Score,
+    /// Number of primitives on the node that are not in the situation.
+    pub other_resources: u32,
     /// Reasons to fence the node; empty if fencing is not necessary.
     pub fence: Vec<Reason>,
 }

@@ -79,6 +79,7 @@ fn from_written(written: &situation::Node, options: &ClusterOptions, context: &R
         permanent,
         utilization: sets::to_integers(sets::merged_values(&written.utilization, context)),
         health: Score::ZERO,
+        other_resources: 0,
         fence: Vec::new(),
     }
 }
@@ -96,6 +97,7 @@ fn apply_status(node: &mut Node, status: &NodeStatus, options: &ClusterOptions, 
     add_permanent(node);
     let transient = sets::to_integers(sets::merged_values(&status.utilization, context));
     node.utilization.extend(transient);
+    node.other_resources = status.other_resources.unwrap_or(0);
     read_flags(node);
     unclean::read_presence(node, status, options);
 }

@@ -55,7 +55,7 @@ fn a_fence_device_that_has_nowhere_to_go_is_no_loss() {
 fn what_starts_after_a_neighbour_is_disturbed_by_its_loss() {
     let two = "[resources.db]\nagent = \"ocf:heartbeat:pgsql\"\nprefer = { a = 50 }\n\
                [resources.web]\nagent = \"ocf:heartbeat:nginx\"\nprefer = { b = 50 }\nafter = \"db\"\n";
-    assert_eq!(described(two, 1), ["a: web disturbed on b, to b", "a: db moves to b", "b: web moves to c"]);
+    assert_eq!(described(two, 1), ["a: web disturbed on b, to b", "a: db moves to c", "b: web moves to c"]);
 }
 
 #[test]

@@ -25,6 +25,9 @@ pub struct ResourceHistory {
     /// `true` if only a check has found the resource here: the cluster has neither started it nor taken it over.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_foreign: bool,
+    /// `true` if the resource has failed here, and its next start should be here too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub awaits_restart: bool,
     /// Last call of each operation, from the oldest to the newest (see [`sort_operations`]).
     #[serde(deserialize_with = "read_operations")]
     pub operations: Vec<OperationHistory>,

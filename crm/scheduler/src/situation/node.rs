@@ -51,6 +51,9 @@ pub struct NodeStatus {
     /// Failures of resources that were not cleaned up.
     #[serde(default)]
     pub failures: Vec<FailureRecord>,
+    /// Number of primitives on the node that are not in the situation, if that has only a part of the cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub other_resources: Option<u32>,
     /// Operation histories, by resource. Shared, because a simulated situation changes only a few of them.
     pub resources: Vec<Arc<ResourceHistory>>,
 }

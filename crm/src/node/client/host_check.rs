@@ -4,6 +4,7 @@ use super::changes;
 use crate::host_check::{CheckId, CheckStep, CheckedFile, HostNeeds, OpenCheck, OpenChecks};
 use crate::node::member::Answer;
 use crate::node::peers::remote_nodes::RemoteNodes;
+use crate::node::scheduler_request::FileUse;
 use crate::node::{Effect, Member};
 use crate::planning::{Validation, needs_validation};
 use crate::preview::what_if::refusal_response;
@@ -60,19 +61,25 @@ pub(crate) fn on_step(
     step: CheckStep,
 ) {
     match step {
-        CheckStep::Request(needs) => {
-            let others = member.view().into_iter().flat_map(|view| view.members.keys());
-            let mut needs = needs.checked_by(&member.me, std::iter::once(&id.node).chain(others));
-            let validate =
-                |text| member.with_situation(now, |it| Box::new(Validation::new(member.me.clone(), text, it))).ok();
-            let validation = needs.validated.take().and_then(validate);
-            member.effects.push(Effect::CheckHost(id, Box::new(needs), validation));
-        }
+        CheckStep::Request(needs) => match needs.validated.clone().filter(|it| !member.controller.has_parsed(it)) {
+            Some(text) => member.parse_file(now, text, FileUse::HostCheck(id, needs)),
+            None => check_host(member, now, id, needs),
+        },
         CheckStep::Report(report) => {
             checks.record_report(&id, from, report);
             reply_to_clients(member, checks, now);
         }
     }
+}
+
+/// Begins the check of this host.
+pub(crate) fn check_host(member: &mut Member, now: Moment, id: CheckId, needs: HostNeeds) {
+    let others = member.view().into_iter().flat_map(|view| view.members.keys());
+    let mut needs = needs.checked_by(&member.me, std::iter::once(&id.node).chain(others));
+    let file = needs.validated.take().and_then(|text| member.controller.proposed.clone().filter(|it| it.text == text));
+    let validate = |file| member.with_situation(now, |it| Box::new(Validation::new(member.me.clone(), file, it))).ok();
+    let validation = file.and_then(validate);
+    member.effects.push(Effect::CheckHost(id, Box::new(needs), validation));
 }
 
 /// Replies to the clients whose checks have ended.

@@ -73,7 +73,7 @@ impl ShutdownStall {
             *self = ShutdownStall::Asked;
             return request_reasons(member, now, dc_state);
         }
-        let reasons = leave_blockers(member, plans.schedule().map(AsRef::as_ref));
+        let reasons = leave_blockers(member, plans.plan().map(|it| &*it.schedule));
         let left = deadline.saturating_duration_since(now.at).as_secs();
         let is_empty = member.is_synced() && member.cib().cluster().runs_nothing_except(&member.me, &[].into());
         let danger = if is_empty { "" } else { " and may be fenced" };

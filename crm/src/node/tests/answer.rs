@@ -2,8 +2,8 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service, target_role};
-use crate::node::{Effect, Input};
-use crate::shell::{ClientId, Moment};
+use crate::node::Input;
+use crate::shell::ClientId;
 use api::control::{ControlRequest, ControlResponse};
 use api::{Attribute, AttributeTarget};
 use config::TargetRole;
@@ -97,21 +97,4 @@ fn only_attributes_that_a_plan_can_read_cause_one() {
             assert_eq!(cluster.summary("gamma").activity, api::summary::ClusterActivity::Idle);
         }
     }
-}
-
-#[test]
-fn a_summary_is_reused_only_for_the_same_state_in_the_same_second() {
-    let mut cluster = Cluster::started(THREE, &service("web"));
-    let source = |cluster: &mut Cluster, wall_ms| {
-        cluster.summary("beta");
-        let request = Input::Request { client: ClientId(1), request: ControlRequest::Status };
-        let effects = cluster.nodes.get_mut("beta").unwrap().step(Moment { wall_ms, ..cluster.now }, request);
-        effects.into_iter().find_map(|it| if let Effect::Summarize(_, it) = it { Some(it) } else { None }).unwrap()
-    };
-    let second = cluster.now.wall_ms / 1000 * 1000;
-    let first = source(&mut cluster, second);
-    assert!(first.is_valid_for(&source(&mut cluster, second + 999)));
-    assert!(!first.is_valid_for(&source(&mut cluster, second + 1000)));
-    cluster.ask("beta", target_role("web", TargetRole::Stopped));
-    assert!(!first.is_valid_for(&source(&mut cluster, second)));
 }

@@ -1,7 +1,8 @@
 //! Starts and moves that cannot happen without an operator are neither made nor announced.
 
 use super::THREE;
-use super::cluster::{Cluster, apply, confirm_stopped, file, move_to, node_mode, refusal, target_role};
+use super::cluster::{Cluster, apply, file, move_to, node_mode, refusal, target_role};
+use super::maintenance::confirm_stopped;
 use api::control::ControlRequest;
 use config::{NodeMode, TargetRole};
 use std::time::Duration;

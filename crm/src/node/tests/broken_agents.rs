@@ -3,7 +3,8 @@
 
 use super::THREE;
 use super::chaos::seeds;
-use super::cluster::{Cluster, apply, confirm_stopped, file, node, node_mode, resource, target_role};
+use super::cluster::{Cluster, apply, file, node, node_mode, resource, target_role};
+use super::maintenance::confirm_stopped;
 use super::remote::far;
 use crate::remote::RemoteInput;
 use api::control::ControlRequest;

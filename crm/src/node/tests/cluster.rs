@@ -139,6 +139,8 @@ pub(super) struct Cluster {
     /// Open requests to schedulers. With `plans_late`, other things can happen before they are processed.
     questions: VecDeque<(NodeId, SchedulerRequest)>,
     pub(super) plans_late: bool,
+    /// Input of the last decision.
+    pub(super) decided: Option<Box<SchedulerRequest>>,
     /// Clocks that are wrong, in milliseconds.
     pub(super) clocks_ahead: BTreeMap<NodeId, u64>,
     /// Nodes whose daemon ended while their host was alive.
@@ -230,6 +232,7 @@ impl Cluster {
             remote: RemoteHosts::default(),
             questions: VecDeque::new(),
             plans_late: false,
+            decided: None,
             clocks_ahead: BTreeMap::new(),
             running: BTreeSet::new(),
             promoted: BTreeSet::new(),
@@ -454,6 +457,7 @@ impl Cluster {
                     self.step(name, Input::Reserved(Ok(())));
                 }
             },
+            Effect::Ask(_) if self.hanging.contains("scheduler") => {}
             Effect::Ask(question) => self.questions.push_back((name.clone(), *question)),
             Effect::Leave => self.step(name, Input::Left),
             Effect::ToRemote { node, message } => self.remote.send_to_remote(name, &node, *message),
@@ -513,7 +517,8 @@ impl Cluster {
             }
             Effect::Reply { client, response } => self.replies.push((name.clone(), client, response)),
             Effect::Event(event) => self.events.push((name.clone(), event)),
-            Effect::KeepAudit(_) | Effect::KeepDecision(..) => {}
+            Effect::KeepAudit(_) => {}
+            Effect::KeepDecision(_, input) => self.decided = Some(input),
             Effect::Query(task) => {
                 let own = self.events.iter().filter(|(node, _)| node == name);
                 let reply = task.reply(Ok(match &task.query {
@@ -992,8 +997,4 @@ impl Cluster {
             part.unordered.retain(|(from, _)| from.as_str() != name);
         }
     }
-}
-
-pub(super) fn confirm_stopped(name: &str, on: &str) -> ControlRequest {
-    ControlRequest::ConfirmStopped { resource: resource(name), node: node(on) }
 }

@@ -3,7 +3,7 @@
 
 use super::THREE;
 use super::chaos::seeds;
-use super::cluster::{Cluster, apply, confirm_stopped, file, node, node_mode, refusal, resource};
+use super::cluster::{Cluster, apply, file, node, node_mode, refusal, resource};
 use super::remote::far;
 use crate::remote::RemoteInput;
 use Step::*;
@@ -396,4 +396,8 @@ fn no_change_of_parameters_hides_a_copy() {
         }
     }
     assert!(failures.is_empty(), "{} scenarios failed\n{}", failures.len(), failures.join("\n"));
+}
+
+pub(super) fn confirm_stopped(name: &str, on: &str) -> ControlRequest {
+    ControlRequest::ConfirmStopped { resource: resource(name), node: node(on) }
 }

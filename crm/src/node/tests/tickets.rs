@@ -20,7 +20,7 @@ fn say(cluster: &mut Cluster, ticket: &str, edit: TicketEdit) -> ControlResponse
 
 fn started(policy: &str) -> Cluster {
     let needs = format!("[[ticket]]\nticket = \"here\"\nresource = \"web\"\n{policy}");
-    Cluster::idle(THREE, &(service("web") + &service("free") + &needs))
+    Cluster::idle(THREE, &(service("web") + &service("free") + "prefer = { beta = 1 }\n" + &needs))
 }
 
 fn changed(answer: &ControlResponse) -> bool {

@@ -1,7 +1,8 @@
 //! Monitors that may fail without a recovery.
 
 use super::THREE;
-use super::cluster::{Cluster, confirm_stopped, file, move_to, node, resource, service};
+use super::cluster::{Cluster, file, move_to, node, resource, service};
+use super::maintenance::confirm_stopped;
 use super::remote::far;
 use api::OverrideEdit;
 use api::control::ControlRequest;

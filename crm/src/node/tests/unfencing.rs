@@ -75,6 +75,19 @@ fn a_node_that_has_lost_its_access_stops_its_services_before_it_gets_it_back() {
 }
 
 #[test]
+fn a_node_whose_service_cannot_stop_never_gets_a_lost_access_back() {
+    let text = "prefer = { gamma = 100 }\noperations = [{ name = \"stop\", on-fail = \"block\" }]\n";
+    let mut cluster = Cluster::described(THREE, &file(THREE, &(service("web") + text)), PORT);
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(5));
+    cluster.switched.clear();
+    cluster.foreign_plugs.insert("gamma".to_owned());
+    cluster.failing.insert("stop web".to_owned());
+    cluster.pass(Duration::from_secs(120));
+    assert_eq!((cluster.ordered("alpha", "stop web"), &cluster.switched[..]), (1, &[][..]));
+}
+
+#[test]
 fn a_fenced_host_is_emptied_before_it_gets_its_access_back() {
     for restarts_all in [false, true] {
         let mut cluster = cluster();

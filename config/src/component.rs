@@ -1,0 +1,221 @@
+//! Connected components of the constraint graph. Resources are in one component if a group, a clone or a constraint
+//! joins them. An event in one component causes no action in another, so each can be planned alone.
+
+use crate::written::{Configuration, Resource, Tag};
+use crate::{
+    Colocation, Config, Constraints, Location, LocationSubject, OrderConstraint, ResourceId, ResourceSet,
+    TicketConstraint,
+};
+use petgraph::unionfind::UnionFind;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Names of resources, groups and clones, and of the tags and templates that constraints use for them.
+pub type Scope = BTreeSet<String>;
+
+/// Number of the component of each name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Components(BTreeMap<String, usize>);
+
+/// Entry of a cluster file that joins resources.
+trait Link: Clone + PartialEq {
+    /// Returns the names in the entry; none for a `pattern`, which applies to each resource alone.
+    fn names(&self) -> Vec<&str>;
+}
+
+fn with_sets<'n>(own: &[&'n String], sets: &'n [ResourceSet]) -> Vec<&'n str> {
+    let all = own.iter().copied().chain(sets.iter().flat_map(|set| &set.members));
+    all.filter(|name| !name.is_empty()).map(|name| name.split_once(':').map_or(&**name, |it| it.0)).collect()
+}
+
+impl Link for Resource {
+    fn names(&self) -> Vec<&str> {
+        self.with_contents().into_iter().map(|it| it.id.as_str()).collect()
+    }
+}
+
+impl Link for Location {
+    fn names(&self) -> Vec<&str> {
+        match &self.subject {
+            LocationSubject::Resource(name) => with_sets(&[name], &[]),
+            LocationSubject::Sets(sets) => with_sets(&[], sets),
+            LocationSubject::Pattern { .. } => Vec::new(),
+        }
+    }
+}
+
+impl Link for Colocation {
+    fn names(&self) -> Vec<&str> {
+        with_sets(&[&self.dependent, &self.primary], &self.sets)
+    }
+}
+
+impl Link for OrderConstraint {
+    fn names(&self) -> Vec<&str> {
+        with_sets(&[&self.first, &self.then], &self.sets)
+    }
+}
+
+impl Link for TicketConstraint {
+    fn names(&self) -> Vec<&str> {
+        with_sets(&[&self.resource], &self.sets)
+    }
+}
+
+impl Components {
+    /// Finds the components of a configuration.
+    #[must_use]
+    pub fn new(written: &Configuration) -> Components {
+        let Constraints { locations, colocations, orders, tickets } = &written.constraints;
+        let mut links = Vec::from_iter(locations.iter().map(Link::names).chain(tickets.iter().map(Link::names)));
+        links.extend(colocations.iter().map(Link::names));
+        links.extend(orders.iter().map(Link::names));
+        // A tag or template joins its resources only if a constraint uses it. A tag can have templates.
+        let mut used = BTreeSet::from_iter(links.iter().flatten().copied());
+        for Tag { id, members } in &written.tags {
+            if used.contains(id.as_str()) {
+                links.push(members.iter().chain([id]).map(String::as_str).collect());
+                used.extend(members.iter().map(String::as_str));
+            }
+        }
+        for top in &written.resources {
+            let templates = top.with_contents().into_iter().filter_map(|it| it.template.as_deref());
+            links.push(templates.filter(|it| used.contains(it)).chain(top.names()).collect());
+        }
+        let (mut numbers, mut sets) = (BTreeMap::new(), UnionFind::new(links.len()));
+        for (at, names) in links.into_iter().enumerate() {
+            for name in names {
+                sets.union(at, *numbers.entry(name).or_insert(at));
+            }
+        }
+        Components(numbers.into_iter().map(|(name, at)| (name.to_owned(), sets.find_mut(at))).collect())
+    }
+
+    /// Adds all names that share a component with a name in `scope`. Returns `None` if these are most of the cluster:
+    /// a plan of all is faster then.
+    #[must_use]
+    pub fn complete(&self, mut scope: Scope) -> Option<Scope> {
+        let numbers = BTreeSet::from_iter(scope.iter().filter_map(|name| self.0.get(name)));
+        let names = Vec::from_iter(self.0.iter().filter(|(_, it)| numbers.contains(it)).map(|(name, _)| name));
+        (names.len() * 4 < self.0.len() * 3).then(|| {
+            scope.extend(names.into_iter().cloned());
+            scope
+        })
+    }
+}
+
+impl Config {
+    /// Returns the cluster file with only the resources in `scope`, which must have whole components.
+    #[must_use]
+    pub fn select(&self, scope: &Scope) -> Config {
+        fn select<T: Link>(all: &[T], scope: &Scope) -> Vec<T> {
+            all.iter().filter(|it| it.names().first().is_none_or(|name| scope.contains(*name))).cloned().collect()
+        }
+        fn entries<V: Clone>(all: &BTreeMap<ResourceId, V>, scope: &Scope) -> BTreeMap<ResourceId, V> {
+            let found = scope.iter().filter_map(|name| all.get_key_value(name.as_str()));
+            found.map(|(name, value)| (name.clone(), value.clone())).collect()
+        }
+        let (all, Constraints { locations, colocations, orders, tickets }) = (&self.written, &self.written.constraints);
+        let jobs = self.jobs.iter().filter(|(_, job)| scope.contains(job.with.as_str()));
+        let written = Configuration {
+            resources: all.resources.iter().filter(|it| scope.contains(&it.id)).cloned().collect(),
+            constraints: Constraints {
+                locations: select(locations, scope),
+                colocations: select(colocations, scope),
+                orders: select(orders, scope),
+                tickets: select(tickets, scope),
+            },
+            tags: all.tags.iter().filter(|it| scope.contains(&it.id)).cloned().collect(),
+            properties: all.properties.clone(),
+            resource_defaults: all.resource_defaults.clone(),
+            operation_defaults: all.operation_defaults.clone(),
+            nodes: all.nodes.clone(),
+            templates: all.templates.clone(),
+            fence_devices: all.fence_devices.clone(),
+            fencing_levels: all.fencing_levels.clone(),
+            advised_timeouts: all.advised_timeouts.clone(),
+            ..*all
+        };
+        Config {
+            written,
+            resources: entries(&self.resources, scope),
+            resource_lines: entries(&self.resource_lines, scope),
+            resource_order: self.resource_order.iter().filter(|it| scope.contains(it.as_str())).cloned().collect(),
+            jobs: jobs.map(|(name, job)| (name.clone(), job.clone())).collect(),
+            cluster: self.cluster.clone(),
+            quorum: self.quorum.clone(),
+            nodes: self.nodes.clone(),
+            devices: self.devices.clone(),
+            levels: self.levels.clone(),
+            alerts: self.alerts.clone(),
+            access: self.access.clone(),
+            properties: self.properties.clone(),
+        }
+    }
+
+    /// Returns the names in all entries that differ in another file, except in their lines. Returns `None` if a
+    /// difference concerns all resources.
+    #[must_use]
+    pub fn changed_names(&self, other: &Config) -> Option<Scope> {
+        /// Returns the names from the first difference to the last one, because the order of entries matters.
+        fn between<'t, T: Link>(one: &'t [T], other: &'t [T]) -> impl Iterator<Item = &'t str> {
+            let head = one.iter().zip(other).take_while(|(one, other)| one == other).count();
+            let ends = one[head..].iter().rev().zip(other[head..].iter().rev());
+            let tail = ends.take_while(|(one, other)| one == other).count();
+            [one, other].into_iter().flat_map(move |all| &all[head..all.len() - tail]).flat_map(Link::names)
+        }
+        let [one, other] = [self, other].map(|it| {
+            let mut config = it.clone();
+            config.written.clear_positions();
+            config
+        });
+        let (old, new) = (&one.written.constraints, &other.written.constraints);
+        let names = between(&one.written.resources, &other.written.resources)
+            .chain(between(&old.locations, &new.locations))
+            .chain(between(&old.colocations, &new.colocations))
+            .chain(between(&old.orders, &new.orders))
+            .chain(between(&old.tickets, &new.tickets));
+        let is_local = one.select(&Scope::new()) == other.select(&Scope::new())
+            && (&one.jobs, &one.written.tags) == (&other.jobs, &other.written.tags);
+        is_local.then(|| names.map(str::to_owned).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FILE: &str = "[cluster]\nname = 'c'\n[nodes.n]\naddresses = ['10.0.0.1']\n\
+        [properties]\nfencing-enabled = false\n[resources]\n\
+        a = { run = 'a' }\nb = { run = 'b', with = 'a' }\nc = { run = 'c', after = 'b' }\n\
+        d = { run = 'd' }\ne = { run = 'e' }\nf = { run = 'f', priority = 1 }\ng = { run = 'g' }\n\
+        [groups.de]\nmembers = ['d', 'e']\n";
+
+    fn parse(text: &str) -> Config {
+        let parsed = crate::parse(text);
+        parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems))
+    }
+
+    fn scope(names: &str) -> Scope {
+        names.split_whitespace().map(str::to_owned).collect()
+    }
+
+    #[test]
+    fn groups_and_constraints_join_resources() {
+        let config = parse(FILE);
+        let components = Components::new(&config.written);
+        assert_eq!(components.complete(scope("a")), Some(scope("a b c")));
+        assert_eq!(components.complete(scope("e f unknown")), Some(scope("d de e f unknown")));
+        assert_eq!(components.complete(scope("a d")), None);
+        let part = config.select(&scope("d de e"));
+        assert_eq!((part.resources.len(), part.written.constraints), (2, Constraints::default()));
+    }
+
+    #[test]
+    fn an_edit_touches_only_what_it_names() {
+        let changed = |from, to| parse(FILE).changed_names(&parse(&FILE.replace(from, to)));
+        assert_eq!(changed("priority = 1", "priority = 2"), Some(scope("f")));
+        assert_eq!(changed(", after = 'b'", ""), Some(scope("b c")));
+        assert_eq!(changed("[resources]", "[resources]\nnew = { run = 'new' }"), Some(scope("new")));
+        assert_eq!(changed("[properties]", "[properties]\nstop-all-resources = true"), None);
+    }
+}

@@ -1,0 +1,110 @@
+//! Plans only the [components](config::Components) that may need actions: those that have changed since the last plan,
+//! and those that it has not brought to rest. The others keep their entries in the schedule.
+//!
+//! A part of the cluster is a smaller CIB, so the scheduler, the audit and previews need no special cases. It knows
+//! only how many other resources each node runs. If its plan concerns a node, as a fencing does, all is planned.
+
+use super::Situation;
+use crate::schedule::Schedule;
+use crate::summary::Rows;
+use cib::Cib;
+use config::{NodeId, Scope};
+use membership::Quorum;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Plan of the whole cluster, with the situation for which it holds.
+#[derive(Debug)]
+pub(crate) struct LastPlan {
+    pub(crate) schedule: Arc<Schedule>,
+    /// Rows of `status`. Empty in the plans of the DC.
+    pub(crate) rows: Rows,
+    pub(crate) cib: Cib,
+    view: (BTreeSet<NodeId>, Option<NodeId>, Quorum),
+    wall_ms: u64,
+    /// `true` if the cluster has waited for nodes.
+    is_early: bool,
+}
+
+/// Some components of the cluster.
+#[derive(Clone, Debug)]
+pub(crate) struct Part {
+    pub(crate) scope: Scope,
+    /// Number of other primitives on each node.
+    others: BTreeMap<NodeId, u32>,
+}
+
+impl Part {
+    /// Passes the situation of this part to `work`.
+    pub(crate) fn with_situation<T>(&self, whole: &Situation<'_>, work: impl FnOnce(&Situation<'_>) -> T) -> T {
+        work(&Situation { cib: &whole.cib.select(&self.scope), others: Some(&self.others), ..*whole })
+    }
+}
+
+impl LastPlan {
+    /// Plans what has changed since the `last` plan. Also returns that part; `None` if all was planned.
+    pub(crate) fn update<E>(
+        last: Option<&LastPlan>,
+        situation: &Situation<'_>,
+        plan: impl Fn(&Situation<'_>) -> Result<Schedule, E>,
+    ) -> Result<(LastPlan, Option<Part>), E> {
+        let partial = last.and_then(|last| {
+            let part = last.part(last.touched(situation)?);
+            let mut schedule = part.with_situation(situation, &plan).ok()?;
+            // A warning names no resource, so only a plan of the same part shows its end.
+            schedule.unsettled.get_or_insert_with(|| part.scope.clone());
+            Some((last.schedule.replace(&part.scope, schedule), Some(part)))
+        });
+        let (schedule, part) = partial.map_or_else(|| plan(situation).map(|it| (it, None)), Ok)?;
+        let new = LastPlan {
+            schedule: Arc::new(schedule),
+            rows: Rows::new(),
+            cib: situation.cib.clone(),
+            view: (situation.members.clone(), situation.dc.cloned(), situation.quorum.clone()),
+            wall_ms: situation.wall_ms,
+            is_early: situation.waiting_for_nodes || situation.is_cold_start,
+        };
+        Ok((new, part))
+    }
+
+    /// Returns the components for which this plan may not hold in a situation; `None` for all.
+    pub(crate) fn touched(&self, now: &Situation<'_>) -> Option<Scope> {
+        let (members, dc, _) = &self.view;
+        let is_early = self.is_early || now.waiting_for_nodes || now.is_cold_start;
+        let is_same = (members, dc.as_ref()) == (now.members, now.dc) && !is_early;
+        self.touched_in(now.cib, now.quorum, now.wall_ms).filter(|_| is_same)
+    }
+
+    /// Like [`LastPlan::touched`], in the same view.
+    pub(crate) fn touched_in(&self, cib: &Cib, quorum: &Quorum, wall_ms: u64) -> Option<Scope> {
+        let period = self.wall_ms..self.schedule.recheck_wall_ms.unwrap_or(u64::MAX);
+        let holds = period.contains(&wall_ms) && *quorum == self.view.2;
+        let mut marked = self.schedule.unsettled.clone().filter(|_| holds)?;
+        if !Arc::ptr_eq(&cib.config, &self.cib.config) {
+            // The reasons why these are stopped can name lines of the cluster file.
+            marked.extend(self.schedule.intended.iter().map(ToString::to_string));
+        }
+        cib.touched_since(&self.cib, marked)
+    }
+
+    /// Returns the part with these components, which must include the [touched](LastPlan::touched) ones.
+    pub(crate) fn part(&self, scope: Scope) -> Part {
+        let mut others = BTreeMap::new();
+        let places = self.schedule.placement.iter().filter(|(name, _)| !scope.contains(name.as_str()));
+        places.flat_map(|(_, places)| places).for_each(|it| *others.entry(&it.node).or_default() += 1);
+        Part { scope, others: others.into_iter().map(|(node, count)| (node.clone(), count)).collect() }
+    }
+
+    /// Returns the result of a preview. `widen` adds the components that its change touches. If the part gives an
+    /// error, the whole cluster decides.
+    pub(crate) fn preview<T, E>(
+        last: Option<&LastPlan>,
+        situation: &Situation<'_>,
+        widen: impl FnOnce(Scope) -> Option<Scope>,
+        work: impl Fn(&Situation<'_>, Option<&Scope>) -> Result<T, E>,
+    ) -> Result<T, E> {
+        let part = last.and_then(|last| Some(last.part(widen(last.touched(situation)?)?)));
+        let result = part.and_then(|it| it.with_situation(situation, |part| work(part, Some(&it.scope))).ok());
+        result.map_or_else(|| work(situation, None), Ok)
+    }
+}

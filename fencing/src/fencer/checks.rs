@@ -223,12 +223,15 @@ impl Fencer {
         }
         let (description, directories) = (self.descriptions.get(&device.agent), &self.options.agent_directories);
         let is_off = check::reports_off(device, description, finished, directories);
-        if let (Ok(true), Some(incarnation), Some(wiring)) = (&is_off, path.incarnation, wiring(device, &key.0)) {
+        let works_anew = is_off.is_ok() && path.reported.as_ref().is_none_or(|(reported, _)| reported.is_err());
+        // Missing metadata is read again now. It may show that "off" only means "not unfenced yet".
+        let incarnation = path.incarnation.filter(|_| description.is_some() || !works_anew);
+        if let (Ok(true), Some(incarnation), Some(wiring)) = (&is_off, incarnation, wiring(device, &key.0)) {
             let (target, devices) = (key.0.clone(), [(key.1.clone(), wiring)].into());
             out.push(Output::CalledOff(OffReport { target, incarnation, devices, source: ReportSource::Check }));
         }
         let result = is_off.map(drop);
-        if result.is_ok() && path.reported.as_ref().is_none_or(|(reported, _)| reported.is_err()) {
+        if works_anew {
             self.descriptions.retry_missing(&device.agent);
         }
         let is_refused = result.as_ref().is_err_and(|why| why.contains(LOGIN_FAILED));

@@ -550,6 +550,16 @@ fn devices_are_checked_for_the_other_nodes() {
 }
 
 #[test]
+fn a_device_is_not_called_wrong_before_its_missing_metadata_was_read_again() {
+    let mut scenario = Scenario::with("a", FILE, "");
+    scenario.online.insert(node("c"), Incarnation(7));
+    scenario.situation();
+    scenario.sleep(2 * SECOND);
+    let lines = scenario.exits(2, 2);
+    assert!(lines.contains(&"bmc for c: ok".to_owned()) && !lines.contains(&"bmc calls c off".to_owned()), "{lines:?}");
+}
+
+#[test]
 fn checks_pause_after_a_refused_login_until_the_device_changes() {
     let configure = |scenario: &mut Scenario, file: &str| {
         scenario.step(Input::Configured(Arc::new(config::parse(file).config.unwrap())))

@@ -1,4 +1,4 @@
-# Draws docs/measurements/large-clusters.png from the first table of docs/measurements/large-clusters.md. Run it in the root of the repository.
+# Draws the pictures from the tables of docs/measurements/large-clusters.md. Run it in the root of the repository.
 set terminal pngcairo size 1080,600 font "sans,10"
 set output "docs/measurements/large-clusters.png"
 set datafile separator "|"
@@ -17,4 +17,24 @@ do for [row = 1:2] {
         plot rows using 4 - row : 2 * at + 3 with linespoints lw 2 pt 5 lc "#d55e00" title "Pacemaker", \
              rows using 4 - row : 2 * at + 2 with linespoints lw 2 pt 7 lc "#0072b2" title "paceline"
     }
+}
+unset multiplot
+
+set terminal pngcairo size 1080,320 font "sans,10"
+set output "docs/measurements/event-cost.png"
+set key top left
+set xlabel "resources"
+set xrange [24:3750]
+set xtics (30, 300, 3000)
+set yrange [10:3000]
+set multiplot layout 1,3
+array events = ["Restart, CPU ms", "Recovery and cleanup, CPU ms", "Edit of one line, CPU ms"]
+# A cell becomes two: the value, and that of the baseline.
+costs(kind) = sprintf("< grep '^| %s |' docs/measurements/large-clusters.md | tr -d ',)' | tr '(' '|'", kind)
+do for [at = 1:3] {
+    set title events[at]
+    plot costs("programs") using 3 : 2 * at + 3 with linespoints lw 2 pt 5 lc "#d55e00" title "programs, 94387d3e", \
+         costs("agents") using 3 : 2 * at + 3 with linespoints lw 2 dt 2 pt 4 lc "#d55e00" title "agents, 94387d3e", \
+         costs("programs") using 3 : 2 * at + 2 with linespoints lw 2 pt 7 lc "#0072b2" title "programs", \
+         costs("agents") using 3 : 2 * at + 2 with linespoints lw 2 dt 2 pt 6 lc "#0072b2" title "agents"
 }

@@ -1,7 +1,7 @@
 //! Divides a CIB by the [components](config::Components) of its resources, and finds those that differ in two copies.
 
 use crate::file::service_name::SCORE_PREFIX;
-use crate::{Cib, Definitions, Durable, NodeState, ResourceMap, Status};
+use crate::{Cib, Definitions, Durable, NodeState, Status};
 use config::{Config, NodeId, ResourceId, Scope};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
@@ -116,7 +116,7 @@ impl Cib {
         (status.incidents, status.fencing.answers) = Default::default();
         durable.attributes.cluster.retain(|name, _| !name.starts_with(api::replication::REPLICATION));
         let transient = status.nodes.iter_mut().map(|(name, node)| {
-            (node.resources, node.dampened, node.last_report) = (ResourceMap::default(), BTreeMap::new(), None);
+            (node.resources, node.dampened, node.last_report, node.risks) = Default::default();
             (name, false, &mut node.attributes)
         });
         let permanent = durable.attributes.nodes.iter_mut().map(|(node, all)| (node, true, all));

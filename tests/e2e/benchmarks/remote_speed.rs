@@ -77,8 +77,8 @@ pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
     }
     let measured = counts.iter().try_for_each(|count| {
         let (nodes, each) = count.split_once('x').unwrap_or((count, "10"));
-        let (Ok(count @ 4..=200), Ok(each)) = (nodes.parse(), each.parse()) else {
-            return Err(format!("expected 4 to 200 remote nodes, as in 50 or 4x250, not {count}"));
+        let (Ok(count @ 4..=400), Ok(each)) = (nodes.parse(), each.parse()) else {
+            return Err(format!("expected 4 to 400 remote nodes, as in 50 or 4x250, not {count}"));
         };
         println!("{count} remote nodes with {} resources, paceline:", count * each);
         let ours = measure(&Paceline { token }, Size { count, each })?;
@@ -96,8 +96,11 @@ pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
     measured.inspect_err(|error| eprintln!("remote: {error}")).map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS)
 }
 
+/// Command that makes both networks of [`address`] local.
+const ROUTE: &str = "ip route replace 10.77.0.0/16 dev eth0";
+
 fn address(at: usize) -> String {
-    format!("10.77.0.{}", 51 + at)
+    format!("10.77.{}.{}", at / 200 * 9, 51 + at % 200)
 }
 
 /// Returns the resources, each with its own node and the next one. They are probed only there, and monitored hourly.
@@ -117,7 +120,8 @@ fn write_program(path: &Path, text: &str) -> Result<(), String> {
 /// Installs the agent on a member, and keeps `pacelined` from starting at boot.
 fn prepare_member(machine: &SystemdHost) -> Result<(), String> {
     write_program(&machine.file(&format!("usr/lib/ocf/{AGENT_PATH}")), AGENT)?;
-    machine.write("etc/systemd/system/pacelined.service.d/wait.conf", "[Unit]\nConditionPathExists=/run/begun\n")
+    let unit = format!("[Unit]\nConditionPathExists=/run/begun\n[Service]\nExecStartPre=+{ROUTE}\n");
+    machine.write("etc/systemd/system/pacelined.service.d/wait.conf", &unit)
 }
 
 struct Paceline {
@@ -223,7 +227,7 @@ fn measure(manager: &dyn Manager, size @ Size { count, each }: Size) -> Result<[
     write_program(&hosts.directory.join("ocf").join(AGENT_PATH), AGENT)?;
     for (at, node) in (0..count).map(|at| (at, format!("r{at}"))) {
         let script = format!(
-            "mkdir -p @DIRECTORY@/services/{node}; ln -s @DIRECTORY@/services/{node} /run/services\n\
+            "{ROUTE}; mkdir -p @DIRECTORY@/services/{node}; ln -s @DIRECTORY@/services/{node} /run/services\n\
              mount --bind @DIRECTORY@/ocf /usr/lib/ocf; mount -t tmpfs none /dev/shm\n{} & wait",
             manager.remote_daemon(&node)
         );

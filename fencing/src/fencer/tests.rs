@@ -555,8 +555,11 @@ fn a_device_is_not_called_wrong_before_its_missing_metadata_was_read_again() {
     scenario.online.insert(node("c"), Incarnation(7));
     scenario.situation();
     scenario.sleep(2 * SECOND);
-    let lines = scenario.exits(2, 2);
-    assert!(lines.contains(&"bmc for c: ok".to_owned()) && !lines.contains(&"bmc calls c off".to_owned()), "{lines:?}");
+    let (stdout, stderr, elapsed) = Default::default();
+    let finished = InvocationResult { exit: Exit::Code(2), stdout, stderr, elapsed };
+    let invocation = InvocationId(scenario.read + 2);
+    let outputs = scenario.fencer.step(scenario.now, Input::InvocationDone { invocation, finished });
+    assert!(matches!(&outputs[..], [Output::Checked(_), Output::Start { .. }]), "{outputs:?}");
 }
 
 #[test]

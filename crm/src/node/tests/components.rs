@@ -12,9 +12,10 @@ fn services(names: &str, rest: &str) -> String {
 
 /// Returns the resources in the input of the last decision.
 fn planned_resources(cluster: &Cluster) -> Vec<String> {
-    let input = serde_json::to_value(cluster.decided.as_ref().expect("a decision").scheduler_input()).unwrap();
-    let all = input["configuration"]["resources"].as_array().unwrap().iter();
-    all.map(|it| it["id"].as_str().unwrap().to_owned()).collect()
+    let input = serde_json::to_value(cluster.decided.as_ref().expect("a decision").scheduler_input())
+        .expect("inputs are stored as JSON");
+    let all = input["configuration"]["resources"].as_array().expect("a list of resources").iter();
+    all.map(|it| it["id"].as_str().expect("each has a name").to_owned()).collect()
 }
 
 #[test]

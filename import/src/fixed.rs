@@ -2,6 +2,7 @@
 
 use config::pacemaker_value::{parse_boolean, parse_interval};
 use scheduler::situation::{Configuration, Resource, Value};
+use std::fmt::Display;
 
 /// Names of the options, each with the value that selects the behavior of paceline.
 const FIXED_OPTIONS: [(&str, &str); 12] = [
@@ -55,14 +56,14 @@ pub(crate) fn remove_fixed(configuration: &mut Configuration, left_out: &mut Vec
 fn remove_from_resource(resource: &mut Resource, left_out: &mut Vec<String>) {
     resource.meta.iter_mut().for_each(|set| remove_values(&mut set.values.others, &resource.id, left_out));
     for operation in &mut resource.operations {
-        let of = format!("{} of {}", operation.name, resource.id);
+        let of = format_args!("{} of {}", operation.name, resource.id);
         let sets = operation.meta.iter_mut().map(|set| &mut set.values).chain([&mut operation.options]);
-        sets.for_each(|options| remove_values(&mut options.others, &of, left_out));
+        sets.for_each(|options| remove_values(&mut options.others, of, left_out));
     }
     resource.parts_mut().into_iter().for_each(|part| remove_from_resource(part, left_out));
 }
 
-fn remove_values(values: &mut Vec<Value>, of: &str, left_out: &mut Vec<String>) {
+fn remove_values(values: &mut Vec<Value>, of: impl Display, left_out: &mut Vec<String>) {
     for Value { name, value } in values.extract_if(.., |value| FIXED_OPTIONS.iter().any(|it| it.0 == value.name)) {
         if let Some(text) = value.filter(|text| !is_fixed_behavior(&name, text)) {
             left_out.push(format!("{name} = {text:?} of {of}: this version does not support it"));

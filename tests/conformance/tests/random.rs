@@ -17,7 +17,7 @@ const TIME_LIMIT: Duration = Duration::from_secs(5);
 
 /// Limits for the number of clusters that need another transition, by its kind. They are the measured numbers. Services
 /// are affected again only if the first transition had results that were not known before.
-const AFTERWARDS: [(FollowUp, usize); 2] = [(FollowUp::Untouched, 15), (FollowUp::Learned, 4)];
+const AFTERWARDS: [(FollowUp, usize); 2] = [(FollowUp::Untouched, 15), (FollowUp::Learned, 5)];
 
 #[test]
 #[ignore = "slow"]

@@ -9,6 +9,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
+use tokio::signal::unix::{SignalKind, signal};
 
 use crate::node::{Node, name};
 use crate::scratch::Scratch;
@@ -248,9 +249,31 @@ fn ip(arguments: &str) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-#[tokio::test]
+/// Returns a runtime whose blocking threads get SIGCHLD every millisecond, as in a daemon whose agents end.
+fn interrupted_runtime() -> tokio::runtime::Runtime {
+    let interrupt = || {
+        let id = nix::unistd::gettid();
+        // The kernel prefers the thread whose ID is given.
+        std::thread::spawn(move || {
+            while kill(id, Signal::SIGCHLD).is_ok() {
+                std::thread::sleep(Duration::from_millis(1));
+            }
+        });
+    };
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_all().on_thread_start(interrupt).build().unwrap();
+    // Without a handler, the signal interrupts nothing.
+    runtime.block_on(async { drop(signal(SignalKind::child()).unwrap()) });
+    runtime
+}
+
+#[test]
 #[ignore = "needs root"]
-async fn an_address_is_reached_at_once_and_gone_after_a_stop() {
+fn an_address_is_reached_at_once_and_gone_after_a_stop() {
+    interrupted_runtime().block_on(start_and_stop_addresses());
+}
+
+async fn start_and_stop_addresses() {
     let (scratch, cable) = (Scratch::new(), Cable::new());
     let mut node = Node::new(&scratch, BTreeMap::new());
     let address =
@@ -258,11 +281,15 @@ async fn an_address_is_reached_at_once_and_gone_after_a_stop() {
     for (own, taken) in [("198.51.100.50", "198.51.100.2"), ("2001:db8:51::50", "2001:db8:51::2")] {
         let service = address(own);
         assert_eq!(node.ask(&service, ServiceAction::Check).await.0, Outcome::NotRunning);
+        // The neighbour remembers the host that had the address before.
+        ip(&format!("-n {} neigh replace {own} lladdr 02:00:00:00:00:99 dev eth0 nud reachable", cable.peer));
         let began = Instant::now();
         assert_eq!(node.ask(&service, ServiceAction::Start).await, (Outcome::Ok, String::new()));
         let took = began.elapsed();
-        assert!(cable.reaches(own), "{own}");
-        println!("{own}: started after {took:?}, first reply to a neighbour after {:?}", began.elapsed());
+        // The announcement is a task of this thread.
+        tokio::time::sleep(Duration::from_millis(300)).await;
+        assert!(cable.reaches(own), "{own} was not announced");
+        println!("{own}: started after {took:?}");
         assert!(took < Duration::from_secs(1), "{took:?}");
         assert_eq!(node.ask(&service, ServiceAction::Check).await.0, Outcome::Ok);
 

@@ -279,14 +279,18 @@ impl Addresses {
         let has_route = convert_interface(&interface).has_wider_network(ip, prefix, &self.added.read());
         let asked = SharedState::run_blocking(move || {
             let mut neighbours = Neighbours::open(&interface)?;
-            let holder = neighbours.as_mut().map(|neighbours| neighbours.find_holder(ip)).transpose()?.flatten();
+            let holder = neighbours.as_mut().map_or(Ok(None), |neighbours| neighbours.find_holder(ip));
             io::Result::Ok((neighbours, holder))
         });
         let neighbours = match asked.await {
-            Ok((_, Some(holder))) => {
+            Ok((_, Ok(Some(holder)))) => {
                 return Ok((Outcome::Error, format!("{ip} is in use by {holder} on {name}")));
             }
-            Ok((neighbours, None)) => neighbours,
+            Ok((neighbours, Ok(None))) => neighbours,
+            Ok((neighbours, Err(error))) => {
+                tracing::warn!("cannot check whether {ip} is in use on {name}: {error}");
+                neighbours
+            }
             Err(error) => {
                 tracing::warn!("cannot check whether {ip} is in use on {name}, nor announce it: {error}");
                 None
@@ -558,7 +562,6 @@ async fn announce(watched: WatchedAddresses, interface: String, mut neighbours: 
         .await;
         if let Err(error) = announced {
             tracing::warn!("cannot announce {ip} on {interface}: {error}");
-            break;
         }
     }
     SharedState::run_blocking(move || drop(neighbours)).await;

@@ -62,7 +62,8 @@ impl Neighbours {
                         return Ok(Some(holder));
                     }
                 }
-                Err(error) if error.kind() == io::ErrorKind::TimedOut => {}
+                // The end of any agent can interrupt the wait with a signal.
+                Err(error) if matches!(error.kind(), io::ErrorKind::TimedOut | io::ErrorKind::Interrupted) => {}
                 Err(error) => return Err(error),
             }
         }

@@ -52,7 +52,7 @@ enum Benchmark {
     #[command(after_help = "[--agents N,N] [--programs N] [--no-peer]")]
     Services(Forwarded),
     /// Measure outages and lost writes of the stacks in docs/stacks.md (as root), and compare with Pacemaker
-    #[command(after_help = "[haproxy|redis|galera|paf|guest|nfs|drbd]... [--no-peer|--only-peer] [--kills]")]
+    #[command(after_help = "[haproxy|redis|galera|paf|guest|nfs|drbd]... [--no-peer|--only-peer] [--all-steps]")]
     Stacks(Forwarded),
     /// Measure how fast `paceline status` shows a hundred resources on three hosts with systemd (as root), and compare
     /// with `crm_mon` and `pcs status` if they are installed

@@ -1,28 +1,33 @@
-//! Runs the scenario with paceline and with Pacemaker, and prints a Markdown table.
+//! Runs steps of the scenario with paceline and with Pacemaker, and prints the medians as a Markdown table.
 //!
 //! ```text
-//! e2e stacks [NAME...] [--no-peer | --only-peer] [--kills]
+//! e2e stacks [NAME...] [--no-peer | --only-peer] [--all-steps]
 //! ```
-//!
-//! With `--kills`, it only kills the service several times, and measures how soon the recovery begins.
 
-use super::calls;
 use super::catalog::{self, Stack, Usage};
 use super::manager::Manager;
-use super::scenario::{Scenario, Step};
+use super::scenario::{Outcome, Scenario, Step};
 use std::process::ExitCode;
+use std::time::Duration;
 
-/// Number of kills for each stack and manager with `--kills`.
-const KILLS: usize = 5;
+/// Number of runs of each step.
+const RUNS: usize = 3;
+
+/// Steps that are measured without `--all-steps`.
+const OUTAGES: [Step; 3] = [Step::ProcessKilled, Step::Standby, Step::PowerLost];
+
+/// Range of the pause before a kill, in milliseconds. Its length is a multiple of the stacks' monitor intervals, so each
+/// moment between two monitors is equally likely.
+const KILL_PAUSE_MS: std::ops::Range<u64> = 3_000..13_000;
 
 /// Runs `e2e stacks`. Fails if paceline does not pass a step.
 pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
     let (mut stacks, mut managers) = (Vec::new(), vec![Manager::Paceline, Manager::Pacemaker]);
-    let mut only_kills = false;
+    let mut steps = OUTAGES.as_slice();
     for word in words {
         match (word.as_str(), catalog::ALL.into_iter().find(|stack| stack.name == word)) {
             (_, Some(stack)) => stacks.push(stack),
-            ("--kills", _) => only_kills = true,
+            ("--all-steps", _) => steps = &Step::ALL,
             ("--no-peer", _) => managers = vec![Manager::Paceline],
             ("--only-peer", _) => managers = vec![Manager::Pacemaker],
             _ => {
@@ -32,97 +37,68 @@ pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
         }
     }
     if stacks.is_empty() {
-        let with_agents = [&catalog::REDIS, &catalog::GALERA, &catalog::PAF, &catalog::GUEST];
-        stacks = if only_kills { with_agents.to_vec() } else { catalog::ALL.to_vec() };
+        stacks = catalog::ALL.to_vec();
     }
-    if only_kills {
-        return compare_kills(&stacks, &managers);
-    }
-    let mut table = format!("| stack | manager | {} | lost writes |\n", Step::ALL.map(Step::name).join(" | "));
-    table += &format!("|{}\n", "---|".repeat(Step::ALL.len() + 3));
+    let names: Vec<&str> = steps.iter().map(|step| step.name()).collect();
+    let mut table = format!("| stack | manager | {} | lost writes |\n", names.join(" | "));
+    table += &format!("|{}\n", "---|".repeat(steps.len() + 3));
     let mut result = ExitCode::SUCCESS;
     for stack in stacks {
         for &manager in &managers {
-            let (cells, has_passed) = measure(stack, manager);
+            let (cells, has_passed) = measure(stack, manager, steps);
             table += &format!("| {} | {} | {} |\n", stack.heading, manager.name(), cells.join(" | "));
             if manager == Manager::Paceline && !has_passed {
                 result = ExitCode::FAILURE;
             }
         }
     }
-    println!("\n{table}");
+    println!("\nMedians of {RUNS} runs, with the faults of all runs:\n\n{table}");
     result
-}
-
-/// Prints the median times after a kill. Fails if one cannot be measured.
-fn compare_kills(stacks: &[&'static Stack], managers: &[Manager]) -> ExitCode {
-    let mut table =
-        "| stack | manager | monitor begins | recovery begins | outage |\n|---|---|---|---|---|\n".to_owned();
-    let mut result = ExitCode::SUCCESS;
-    for &stack in stacks {
-        for &manager in managers {
-            let cells = time_kills(stack, manager).map(format_times).unwrap_or_else(|error| {
-                println!("{} with {}: {error}", stack.heading, manager.name());
-                result = ExitCode::FAILURE;
-                ["not measured"; 3].join(" | ")
-            });
-            table += &format!("| {} | {} | {cells} |\n", stack.heading, manager.name());
-        }
-    }
-    println!("\nSeconds, median of {KILLS} kills:\n\n{table}");
-    result
-}
-
-/// Returns the medians of [`Scenario::time_kill`].
-fn time_kills(stack: &'static Stack, manager: Manager) -> Result<[f64; 3], String> {
-    let (mut scenario, mut all) = (Scenario::start(stack, manager)?, Vec::new());
-    calls::record(&scenario.cluster)?;
-    for _ in 0..KILLS {
-        let times = scenario.time_kill()?;
-        println!("monitor begins | recovery begins | outage: {}", format_times(times));
-        all.push(times);
-    }
-    Ok(std::array::from_fn(|column| {
-        all.sort_by(|one, other| one[column].total_cmp(&other[column]));
-        all[KILLS / 2][column]
-    }))
-}
-
-fn format_times([monitor, recovery, outage]: [f64; 3]) -> String {
-    format!("{monitor:.3} | {recovery:.3} | {outage:.1}")
 }
 
 /// Returns the cells of a row, and `true` if all outcomes are acceptable. If the cluster does not recover from a step,
-/// the next step gets new hosts.
-fn measure(stack: &'static Stack, manager: Manager) -> (Vec<String>, bool) {
-    let (mut cells, mut lost, mut has_passed) = (Vec::new(), 0, true);
-    let mut running = None;
-    for step in Step::ALL {
+/// or the stack was removed, the next step gets new hosts.
+fn measure(stack: &'static Stack, manager: Manager, steps: &[Step]) -> (Vec<String>, bool) {
+    let mut columns: Vec<Vec<Outcome>> = steps.iter().map(|_| Vec::new()).collect();
+    let (mut running, mut has_passed) = (None, true);
+    for (column, &step) in (0..RUNS).flat_map(|_| steps.iter().enumerate()) {
         let mut scenario = match running.take().map_or_else(|| Scenario::start(stack, manager), Ok) {
             Ok(scenario) => scenario,
             Err(error) => {
                 println!("cannot set up {} with {}: {error}", stack.heading, manager.name());
-                cells.resize(Step::ALL.len() + 1, "not measured".to_owned());
-                return (cells, false);
+                return (vec!["not measured".to_owned(); steps.len() + 1], false);
             }
         };
+        if step == Step::ProcessKilled {
+            std::thread::sleep(Duration::from_millis(fastrand::u64(KILL_PAUSE_MS)));
+        }
         match scenario.run(step) {
             Ok(outcome) => {
                 has_passed &= outcome.is_acceptable(step, stack);
-                lost += outcome.lost;
-                cells.push(outcome.to_string());
                 if outcome.has_faults() {
                     println!("{}", scenario.logs());
                 }
-                running = Some(scenario);
+                columns[column].push(outcome);
+                running = (step != Step::Removed).then_some(scenario);
             }
             Err(error) => {
                 println!("{} with {}: {error}", stack.heading, manager.name());
                 has_passed = false;
-                cells.push(format!("failed: {}", error.lines().next().unwrap_or_default().replace('|', "\\|")));
             }
         }
     }
+    let lost: usize = columns.iter().flatten().map(|outcome| outcome.lost).sum();
+    let mut cells: Vec<String> = columns.into_iter().map(format_cell).collect();
     cells.push(if matches!(stack.usage, Usage::Writes { .. }) { lost.to_string() } else { "-".to_owned() });
     (cells, has_passed)
+}
+
+/// Returns the median time of the completed runs of a step, with the faults of all of them.
+fn format_cell(mut runs: Vec<Outcome>) -> String {
+    if runs.len() < RUNS {
+        return format!("failed in {} of {RUNS} runs", RUNS - runs.len());
+    }
+    runs.sort_by_key(|run| run.time);
+    let (time, lost) = (runs[RUNS / 2].time, runs.iter().map(|run| run.lost).sum());
+    Outcome { time, lost, faults: runs.into_iter().flat_map(|run| run.faults).collect() }.to_string()
 }

@@ -1,4 +1,4 @@
-//! Records the calls of a stack's OCF agent. This works in the same way with both cluster managers.
+//! Records the calls of a stack's OCF agent.
 
 use super::cluster::Cluster;
 use std::fs;

@@ -19,7 +19,7 @@ pub enum Manager {
 }
 
 /// Commands of paceline in the page and in the scenario, and their equivalents in Pacemaker.
-const EQUIVALENTS: [(&str, &str); 10] = [
+const EQUIVALENTS: [(&str, &str); 11] = [
     ("paceline cluster start", "systemctl start pacemaker"),
     ("paceline cluster disable", "systemctl disable corosync pacemaker"),
     ("/usr/bin/paceline drbd fence-peer", "/usr/lib/drbd/crm-fence-peer.sh"),
@@ -28,6 +28,7 @@ const EQUIVALENTS: [(&str, &str); 10] = [
     ("paceline node online", "crm_standby --delete --node"),
     ("paceline node attribute", "crm_mon -1 --include=none,attributes"),
     ("paceline resource cleanup", "crm_resource --cleanup"),
+    ("paceline status --full", "crm_mon -1 --inactive"),
     ("paceline status", "crm_mon -1 --inactive"),
     ("pacelined", "pacemakerd"),
 ];

@@ -3,18 +3,14 @@
 use super::catalog::{Stack, Usage};
 use super::cluster::Cluster;
 use super::manager::Manager;
-use super::{calls, shutdown};
+use super::shutdown;
 use crate::harness::client::{Client, ClientRequest};
-use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 use std::{fmt, fs};
 
 /// Duration of the observation after a step that should have no effect. Most monitors run in this time.
 const OBSERVED: Duration = Duration::from_secs(10);
-
-/// Range of the pause before a timed kill, in milliseconds. Its length is a multiple of the stacks' monitor intervals.
-const KILL_PAUSE_MS: std::ops::Range<u64> = 3_000..13_000;
 
 /// File with the numbers of all acknowledged writes, in the directory of the hosts.
 const WRITTEN: &str = "written";
@@ -75,11 +71,11 @@ impl Step {
 #[derive(Default)]
 pub struct Outcome {
     /// Longest pause between two replies, until all nodes are back. After a removal, time until the service stopped.
-    time: Duration,
+    pub time: Duration,
     /// Number of acknowledged writes that were lost.
     pub lost: usize,
     /// Other effects that the step should not have.
-    faults: Vec<String>,
+    pub faults: Vec<String>,
 }
 
 impl Outcome {
@@ -109,8 +105,6 @@ impl fmt::Display for Outcome {
 pub struct Scenario {
     client: Client,
     pub cluster: Cluster,
-    /// Wall-clock time of the last [`Step::ProcessKilled`], in milliseconds since 1970.
-    killed_ms: Cell<u64>,
     /// Numbers of the writes that earlier steps have lost.
     lost: BTreeSet<String>,
 }
@@ -133,7 +127,7 @@ impl Scenario {
         };
         let client = Client::start_with_timeout(&cluster.hosts.client_network(), request, timing.request)?;
         client.next_reply(timing.wait).map_err(|error| format!("{error}\n{}", cluster.logs()))?;
-        Ok(Scenario { client, cluster, killed_ms: Cell::new(0), lost: BTreeSet::new() })
+        Ok(Scenario { client, cluster, lost: BTreeSet::new() })
     }
 
     pub fn logs(&self) -> String {
@@ -149,28 +143,6 @@ impl Scenario {
         })?;
         println!("{}, {}, {}: {outcome}", self.cluster.stack.heading, self.cluster.manager.name(), step.name());
         Ok(outcome)
-    }
-
-    /// Kills the service at a random moment, while [`calls::record`] is active. Returns the seconds until the monitor
-    /// begins that finds the failure, until the recovery begins, and of the client's outage.
-    pub fn time_kill(&mut self) -> Result<[f64; 3], String> {
-        let node = self.cluster.active_node()?;
-        std::thread::sleep(Duration::from_millis(fastrand::u64(KILL_PAUSE_MS)));
-        let outcome = self.run(Step::ProcessKilled)?;
-        if outcome.has_faults() {
-            return Err(format!("{outcome}\n{}", self.logs()));
-        }
-        let (killed, calls) = (self.killed_ms.get(), calls::since(&self.cluster, self.killed_ms.get()));
-        let recovery = calls.iter().position(|it| ["notify", "demote", "stop"].contains(&it.action.as_str()));
-        let recovery = recovery.ok_or("no call of the agent has recovered the service")?;
-        // Without such a call, the monitor was running at the kill.
-        let monitor = calls[..recovery].iter().rfind(|it| it.node == node && it.action == "monitor");
-        let seconds = |wall_ms| Duration::from_millis(wall_ms - killed).as_secs_f64();
-        Ok([
-            monitor.map_or(0.0, |it| seconds(it.wall_ms)),
-            seconds(calls[recovery].wall_ms),
-            outcome.time.as_secs_f64(),
-        ])
     }
 
     fn measure(&mut self, step: Step) -> Result<Outcome, String> {
@@ -222,9 +194,8 @@ impl Scenario {
         match step {
             Step::ProcessKilled => {
                 // The pause keeps the queries of the status from slowing down a fast detection.
-                let kill = "date +%s%3N && { kill -KILL $pids; sleep 1; }";
-                let time = cluster.shell(node, &format!("pids=$(pgrep -x {}) && {kill}", cluster.stack.process))?;
-                self.killed_ms.set(time.trim().parse().map_err(|error| format!("{time}: {error}"))?);
+                let kill = "{ kill -KILL $pids; sleep 1; }";
+                cluster.shell(node, &format!("pids=$(pgrep -x {}) && {kill}", cluster.stack.process))?;
                 cluster.wait_for("the detection of the failure", || {
                     manager.has_failures(hosts)?.then_some(()).ok_or_else(|| "the status shows none".to_owned())
                 })

@@ -49,7 +49,7 @@ struct SpeedOptions {
 
 impl SpeedOptions {
     fn read(mut words: impl Iterator<Item = String>) -> Result<SpeedOptions, String> {
-        let mut options = SpeedOptions { agents: vec![100, 500], programs: 1000, peer: true };
+        let mut options = SpeedOptions { agents: vec![100], programs: 100, peer: true };
         while let Some(word) = words.next() {
             let mut numbers = || {
                 let list = words.next().unwrap_or_default();
@@ -230,7 +230,7 @@ pub fn apply(hosts: &Hosts, services: &str) -> Result<(), String> {
     let base = std::fs::read_to_string(hosts.directory.join("cluster.toml")).map_err(|error| error.to_string())?;
     let file = hosts.directory.join("next.toml");
     std::fs::write(&file, base + services).map_err(|error| error.to_string())?;
-    hosts.paceline("alpha", &["apply", "--force", &file.display().to_string()])?;
+    hosts.paceline("alpha", &["apply", "--force", "--yes", &file.display().to_string()])?;
     hosts.paceline("alpha", &["wait", "--timeout", "15m"]).map(drop)
 }
 

@@ -16,8 +16,8 @@ const RUNS: usize = 3;
 /// Steps that are measured without `--all-steps`.
 const OUTAGES: [Step; 3] = [Step::ProcessKilled, Step::Standby, Step::PowerLost];
 
-/// Range of the pause before a kill, in milliseconds. Its length is a multiple of the stacks' monitor intervals, so each
-/// moment between two monitors is equally likely.
+/// Range of the pause before a kill, in milliseconds. Its length is a multiple of the stacks' monitor intervals, so
+/// each moment between two monitors is equally likely.
 const KILL_PAUSE_MS: std::ops::Range<u64> = 3_000..13_000;
 
 /// Runs `e2e stacks`. Fails if paceline does not pass a step.

@@ -29,13 +29,23 @@ pub(super) async fn run_action(action: ServiceAction, unit: &str, stop_mode: &st
         },
         ServiceAction::Stop => {
             // systemd leaves the service of a socket or a timer running.
-            let triggered = run(&["show", "--property=Triggers", "--value", "--", unit]).await?;
-            for unit in [unit].into_iter().chain(triggered.split_whitespace()) {
-                stop(unit, stop_mode).await?;
+            for unit in with_triggered(unit).await? {
+                stop(&unit, stop_mode).await?;
             }
             Some(ok())
         }
     }
+}
+
+/// Returns a unit, and the service that it starts if it is a socket or a timer.
+pub(super) async fn with_triggered(unit: &str) -> Option<Vec<String>> {
+    let triggered = run(&["show", "--property=Triggers", "--value", "--", unit]).await?;
+    Some([unit].into_iter().chain(triggered.split_whitespace()).map(str::to_owned).collect())
+}
+
+/// Kills all processes of a unit.
+pub(super) async fn kill(unit: &str) {
+    run(&["kill", "--signal=SIGKILL", "--", unit]).await;
 }
 
 async fn stop(unit: &str, mode: &str) -> Option<()> {
@@ -44,7 +54,7 @@ async fn stop(unit: &str, mode: &str) -> Option<()> {
     loop {
         match read_state(unit).await? {
             (state, true) if state.is_down() => return Some(()),
-            (state, false) if state.is_down() => drop(run(&["kill", "--signal=SIGKILL", "--", unit]).await?),
+            (state, false) if state.is_down() => kill(unit).await,
             _ => {}
         }
         sleep(CHECK_PAUSE).await;

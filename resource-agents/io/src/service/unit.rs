@@ -149,6 +149,27 @@ impl Units {
         verdict
     }
 
+    /// Returns the time that systemd gives a unit to stop, or the service of a socket or timer if that is longer. It is
+    /// [`Duration::MAX`] if there is no limit, and `None` if it is unknown.
+    pub(super) async fn stop_time(&self, unit: &str) -> Option<Duration> {
+        let (link, mut longest) = (self.connection().await.ok()?, None);
+        for id in systemctl::with_triggered(unit).await? {
+            let Some(interface) = result_interface(&id) else { continue };
+            let path: OwnedObjectPath = link.call_manager("LoadUnit", &id).await.ok()?;
+            let name = if id.ends_with(".service") { "TimeoutStopUSec" } else { "TimeoutUSec" };
+            let value = link.call::<_, OwnedValue>(path.as_str(), PROPERTIES, "Get", &(interface, name)).await;
+            longest = longest.max(value.ok().and_then(|it| u64::try_from(it).ok()));
+        }
+        longest.map(|it| if it == u64::MAX { Duration::MAX } else { Duration::from_micros(it) })
+    }
+
+    /// Kills all processes of a unit, and those of the service of a socket or timer.
+    pub(super) async fn kill(&self, unit: &str) {
+        for id in systemctl::with_triggered(unit).await.unwrap_or_default() {
+            systemctl::kill(&id).await;
+        }
+    }
+
     /// Permits the start of the managed units that `unit` requires, if they are in its group. The cluster may place
     /// others on another node, so it must start them itself. Returns a verdict if it does not.
     async fn permit_requirements(&self, link: &SystemdConnection, unit: &str) -> zbus::Result<Option<Verdict>> {
@@ -348,6 +369,7 @@ impl Units {
         let containers = find_containers(&link.processes(&state.id).await?);
         containers.iter().copied().for_each(release_scopes);
         if !state.is_down() {
+            // systemd merges this with the job of an earlier stop, which then keeps its timeout.
             let _job: OwnedObjectPath = link.call_manager("StopUnit", &(&state.id, self.stop_mode())).await?;
             loop {
                 news.mark_unchanged();

@@ -26,7 +26,7 @@ pub(crate) fn check_reports(
     };
     let rejections = with_nodes(|it| &it.rejections);
     if !rejections.is_empty() {
-        return Err(refusal("a resource would fail to start", rejections));
+        return Err(refusal("a resource would not work", rejections));
     }
     let is_host = |node: &NodeId| config.nodes.get(node).is_some_and(|it| !it.is_vote_only() && !it.is_remote());
     let hosts = || reports.iter().filter(|(node, _)| is_host(node));

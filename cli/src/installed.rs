@@ -11,17 +11,18 @@ mod trap;
 use client::wall_ms;
 use config::written::{AttributeSet, Resource};
 use config::{
-    AgentRef, Config, OperationName, Parameter, Problem, ResourceId, Severity, format_duration, nearest_name,
+    AgentRef, Config, OperationName, Parameter, Problem, ResourceId, Service, Severity, format_duration, nearest_name,
 };
 use parameter::{CheckedResource, deprecated_parameters, invalid_parameters, missing_parameters, shared_parameters};
 use resource_agents::Metadata;
-use resource_agents_io::scan;
+use resource_agents_io::{has_guard, scan};
 use scheduler::facts::{self, Facts, operation};
 use scheduler::situation::Situation;
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use toml_edit::{Document, DocumentMut, Item, TableLike};
 
 /// Returns the root directory of OCF agents, from the variable that agents use as well.
@@ -87,6 +88,7 @@ fn check_resources(
     };
     let (known, asked): (Vec<_>, Vec<_>) = resources.iter().partition(is_known);
     let mut found = unknown_agents(ocf_root, text, &asked);
+    found.extend(wrong_units(text, config, &asked));
     for (name, reason) in import::find_stack_clients(&config.written) {
         let Some(resource) = asked.iter().find(|it| it.name.as_str() == name) else { continue };
         let hint = "see \"Clusters that cannot migrate\" in docs/pacemaker.md";
@@ -135,6 +137,23 @@ fn unknown_agents(ocf_root: &Path, text: &str, resources: &[&CheckedResource<'_>
     let exists: BTreeSet<&AgentRef> = installed.iter().collect();
     let named = resources.iter().filter(|it| !it.agent.is_inline() && !exists.contains(it.agent));
     named.filter_map(warning).collect()
+}
+
+/// Refuses units that the cluster cannot manage by these names. A unit with a guard is in the active configuration,
+/// which must stay editable.
+fn wrong_units(text: &str, config: &Config, resources: &[&CheckedResource<'_>]) -> Vec<Problem> {
+    let systemctl = |words: Vec<&str>| Command::new("systemctl").args(words).output().map(|it| it.stdout);
+    let systemctl = |words: Vec<&str>| String::from_utf8_lossy(&systemctl(words).unwrap_or_default()).into_owned();
+    let error = |(name, why): (ResourceId, String)| {
+        let resource = resources.iter().find(|it| *it.name == name)?;
+        let is_active = matches!(resource.agent, AgentRef::Service(Service::Unit(unit)) if has_guard(unit));
+        let problem = new_warning(text, resource.span(), why, "see docs/services/systemd.md");
+        (!is_active).then_some(Problem { severity: Severity::Error, ..problem })
+    };
+    let mut found =
+        Vec::from_iter(resource_agents_io::wrong_units(&config.resources, systemctl).into_iter().filter_map(error));
+    found.dedup_by(|one, other| one.message == other.message);
+    found
 }
 
 /// Returns everything that determines the calls of a resource's agent.

@@ -10,6 +10,7 @@ mod http;
 mod images;
 mod installed;
 mod reserved;
+mod units;
 
 use screens::render::status::{StatusSection, format_status};
 use screens::render::time::Clock;
@@ -59,9 +60,12 @@ fn main() -> ExitCode {
         return ExitCode::SUCCESS;
     }
     client::declare_operator();
-    let line = commands::CommandLine::read();
     let output = client::Output::new();
-    match line.and_then(|line| commands::run(line, &output)) {
+    let result = match words == [units::RELEASE_COMMAND] {
+        true => units::release_units(&output).map(|()| 0),
+        false => commands::CommandLine::read().and_then(|line| commands::run(line, &output)),
+    };
+    match result {
         Ok(status) => ExitCode::from(status),
         Err(failure) => {
             failure.print_error(output.error_paint.0);

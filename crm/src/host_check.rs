@@ -12,7 +12,7 @@
 pub use crate::planning::Validation;
 use crate::shell::ClientId;
 use api::{ConfigBase, HostReport, REPORT_TIMEOUT};
-use config::{AgentRef, AlertId, AlertProgram, Config, Device, NodeId, ResourceId};
+use config::{AgentRef, AlertId, AlertProgram, Config, Device, NodeId, ResourceId, Service};
 use fencing::watchdog::watchdog_of;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,6 +24,9 @@ use std::time::Instant;
 pub struct HostNeeds {
     /// Agents of resources.
     pub agents: BTreeMap<ResourceId, AgentRef>,
+    /// All systemd units of the file, if one of them is new. A host may have two names for one unit.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub units: BTreeMap<ResourceId, AgentRef>,
     /// Paths of alert programs.
     pub alerts: BTreeMap<AlertId, String>,
     /// Fence devices, each with a node that it fences.
@@ -43,6 +46,9 @@ impl HostNeeds {
     pub fn added_by(new: &Config, old: &Config) -> HostNeeds {
         let known: BTreeSet<&AgentRef> = old.resources.values().collect();
         let agents = new.resources.iter().filter(|(_, agent)| !known.contains(agent));
+        let is_unit = |agent: &AgentRef| matches!(agent, AgentRef::Service(Service::Unit(_)));
+        let has_new_unit = agents.clone().any(|(_, agent)| is_unit(agent));
+        let units = new.resources.iter().filter(|(_, agent)| has_new_unit && is_unit(agent));
         let alerts =
             new.alerts.values().filter(|alert| old.alerts.get(&alert.name).is_none_or(|it| it.run != alert.run));
         let alerts = alerts.filter_map(|alert| match &alert.run {
@@ -56,6 +62,7 @@ impl HostNeeds {
         let watchdogs = new.nodes.keys().filter(|node| path(new, node) != path(old, node));
         HostNeeds {
             agents: agents.map(|(resource, agent)| (resource.clone(), agent.clone())).collect(),
+            units: units.map(|(resource, agent)| (resource.clone(), agent.clone())).collect(),
             alerts: alerts.collect(),
             devices: devices.flat_map(|it| it.plugs.keys().map(|node| (it.clone(), node.clone()))).collect(),
             online: BTreeSet::new(),

@@ -20,7 +20,7 @@ use config::{AgentRef, Config, Container, Engine, ResourceId, Service};
 use crm::host_check::{HostNeeds, Validation};
 use crm::node::Input;
 use resource_agents::{Exit, Invocation, InvocationResult, StartError};
-use resource_agents_io::RunnerOptions;
+use resource_agents_io::{RunnerOptions, real_unit_name};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -129,6 +129,10 @@ impl HostChecks {
             let images = if hangs { None } else { find_images(&image_names(needs.agents.values()), &programs) };
             let devices = check_devices(&needs, &directories);
             let alerts = needs.alerts.into_iter().filter(|(_, path)| !Path::new(path).exists());
+            let mut validated = validation.map(|it| it.join().expect("a panic ends the program")).unwrap_or_default();
+            let wrong = if hangs { Vec::new() } else { wrong_units(&needs.units, &programs) };
+            let wrong = wrong.into_iter().filter(|(resource, _)| needs.agents.contains_key(resource));
+            validated.rejections.extend(BTreeSet::from_iter(wrong.map(|(_, why)| why)));
             report(HostReport {
                 resources: problems.filter_map(|it| Some((it.resource, it.kind.describe_missing()?))).collect(),
                 alerts: alerts.map(|(alert, path)| (alert, format!("{path} is not installed"))).collect(),
@@ -136,7 +140,7 @@ impl HostChecks {
                 images: images.unwrap_or_default(),
                 is_disabled: !is_in_sandbox()
                     && power::is_disabled(programs.run("systemctl", power::IS_ENABLED).stdout.as_bytes()),
-                ..validation.map(|it| it.join().expect("a panic ends the program")).unwrap_or_default()
+                ..validated
             });
         };
         if let Err(error) = std::thread::Builder::new().name("file-check".into()).spawn(check) {
@@ -165,6 +169,8 @@ fn check_requests(
         let times = read_times(&config, ocf_root);
         if last.as_ref().is_none_or(|(before, old)| !Arc::ptr_eq(before, &config) || *old != times) {
             found = find_problems(&config.resources, ocf_root, programs);
+            let wrong = wrong_units(&config.resources, programs).into_iter();
+            found.extend(wrong.map(|(resource, why)| HostProblem { resource, kind: HostFault::WrongUnit(why) }));
             // An engine can store its images in another directory, so that nothing shows when a missing one arrives.
             // Nor does anything show when a program responds again.
             let may_end = |kind: &_| matches!(kind, HostFault::MissingImage { .. } | HostFault::Hangs(_));
@@ -195,6 +201,10 @@ fn units(agents: &Agents) -> impl Iterator<Item = (&ResourceId, &str)> {
     })
 }
 
+fn wrong_units(agents: &Agents, programs: &Programs) -> Vec<(ResourceId, String)> {
+    resource_agents_io::wrong_units(agents, |words| programs.run("systemctl", words).stdout)
+}
+
 /// Returns a problem for each unit if nothing listens on the message bus.
 fn bus_problems(config: &Config) -> impl Iterator<Item = HostProblem> {
     let is_missing = Path::new(SYSTEMD).exists() && UnixStream::connect(MESSAGE_BUS).is_err();
@@ -205,12 +215,11 @@ fn bus_problems(config: &Config) -> impl Iterator<Item = HostProblem> {
 
 /// Returns the units of the cluster file that are active.
 fn active_units(config: &Config, directory: &Path) -> impl Iterator<Item = HostProblem> {
-    let active = |(_, unit): &(_, &str)| directory.join(format!("invocation:{unit}")).is_symlink();
-    let problem = |(resource, unit): (&ResourceId, &str)| HostProblem {
-        resource: resource.clone(),
-        kind: HostFault::ActiveUnit(unit.to_owned()),
-    };
-    units(&config.resources).filter(active).map(problem)
+    units(&config.resources).filter_map(move |(resource, name)| {
+        let unit = real_unit_name(name);
+        let is_active = directory.join(format!("invocation:{unit}")).is_symlink();
+        is_active.then(|| HostProblem { resource: resource.clone(), kind: HostFault::ActiveUnit(unit) })
+    })
 }
 
 /// Returns the times of all directories whose content matters for these resources.
@@ -265,7 +274,8 @@ fn program(line: &str) -> Option<PathBuf> {
 
 fn find_problems(agents: &Agents, ocf_root: &Path, programs: &Programs) -> Vec<HostProblem> {
     let mut problems: Vec<HostProblem> = Vec::new();
-    let units: BTreeMap<&str, &ResourceId> = units(agents).map(|(resource, unit)| (unit, resource)).collect();
+    let names = Vec::from_iter(units(agents).map(|(resource, unit)| (real_unit_name(unit), resource)));
+    let units: BTreeMap<&str, &ResourceId> = names.iter().map(|(unit, resource)| (&**unit, *resource)).collect();
     let resolver = LazyCell::new(|| programs.find_missing_resolver());
     for (resource, agent) in agents {
         let missing = files(agent, ocf_root).into_iter().find(|file| !file.exists());

@@ -3,7 +3,6 @@
 use anyhow::{Context, Result};
 use membership_io::durable;
 use resource_agents::UnitGuards;
-use std::path::Path;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
@@ -13,13 +12,12 @@ const REPEAT_PAUSE: Duration = Duration::from_secs(60);
 /// Starts the thread, and returns its queue.
 pub(crate) fn start_writer() -> Result<Sender<UnitGuards>> {
     let (sender, queue) = channel();
-    let write = |path: &Path, text: &str| {
-        durable::create_directory(path.parent().unwrap_or(path), 0o755).and_then(|()| durable::write(path, 0o644, text))
-    };
     let run = move || {
         let mut next = queue.recv().ok();
         while let Some(guards) = queue.try_iter().last().or(next) {
-            if let Err(error) = resource_agents_io::update_guards(&guards, write) {
+            if let Err(error) =
+                resource_agents_io::update_guards(&guards, durable::write_public, |change| tracing::info!("{change}"))
+            {
                 tracing::warn!("cannot update the guards in /etc/systemd/system, which apply at boot: {error}");
             }
             next = match queue.recv_timeout(REPEAT_PAUSE) {

@@ -19,6 +19,7 @@ mod reason;
 mod redact;
 mod task;
 mod unit;
+mod unit_properties;
 
 pub use address::{AddressLocation, Interface, is_host_address, locate_address};
 pub use advice::{Advice, AdvisedMonitor, find_pid_file};
@@ -37,3 +38,4 @@ pub use reason::{REASON_LIMIT, reason_of, single_line};
 pub use redact::{Mask, redact, redact_env, redact_values};
 pub use task::{ServiceAction, ServiceTask};
 pub use unit::UnitState;
+pub use unit_properties::UnitProperties;

@@ -34,8 +34,8 @@ use nodes::{
 use postgresql::{faults, guide, hostile, production, tls};
 use random::{chaos, drawn};
 use services::{
-    agent_calls, agents, broker, calls, compose, database, drbd, jobs, network_managers as managers, ocf_contract,
-    ownership, planned_work, racks, renamed, replicas, replication, site, starts, systemd, unit_guard,
+    agent_calls, agents, broker, calls, compose, database, debian_units, drbd, jobs, network_managers as managers,
+    ocf_contract, ownership, planned_work, racks, renamed, replicas, replication, site, starts, systemd, unit_guard,
 };
 use std::process::ExitCode;
 
@@ -99,6 +99,7 @@ fn untimed_tests() -> Vec<Test> {
         ("systemd: guards of units", Needs::Long(systemd::FILES), unit_guard::with_package),
         ("systemd: guards on a remote node", Needs::Long(systemd::FILES), unit_guard::on_remote_node),
         ("Debian 13: guards of units", Needs::Debian13(systemd::FILES), unit_guard::with_package),
+        ("systemd: the units of Debian run once", Needs::Root(debian_units::FILES), debian_units::run_once),
         ("systemd: managed units", Needs::Root(systemd::FILES), systemd::managed),
         ("hosts: a RabbitMQ cluster", Needs::Root(broker::FILES), broker::find_each_other),
         ("hosts: fencing by closing a port", Needs::Root(port::NEEDED), port::closed_and_opened),

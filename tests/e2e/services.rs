@@ -8,6 +8,7 @@ pub mod checks;
 pub mod compose;
 pub mod crash_loop;
 pub mod database;
+pub mod debian_units;
 pub mod drbd;
 pub mod jobs;
 pub mod network_managers;

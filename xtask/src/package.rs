@@ -40,7 +40,7 @@ const COCKPIT: &str = "usr/share/cockpit/paceline";
 
 /// Scripts of the package, with their names in Debian and in RPM. An upgrade does not restart the daemon: operators
 /// decide when to do that (docs/operations/upgrade.md). Before the package is removed, the node leaves its cluster in
-/// order, and the guards of managed units are deleted.
+/// order, and the managed units are disabled. If that fails, their guards stay.
 /// Its units stay enabled for the case that the package is installed again.
 const SCRIPTS: [(&str, &str, &str); 3] = [
     ("postinst", "post", "systemd-sysusers paceline.conf\nsystemctl daemon-reload"),
@@ -50,14 +50,7 @@ const SCRIPTS: [(&str, &str, &str); 3] = [
         "preun",
         "case $1 in remove | 0)\n\
          systemctl stop pacelined paceline-arbiter paceline-metrics\n\
-         for guard in /etc/systemd/system/*.d/paceline-guard.conf; do\n\
-         test -e \"$guard\" && unit=$(systemctl show -p Id --value -- \"$(basename \"${guard%.d/*}\")\") &&\n\
-         test \"$(systemctl is-enabled -- \"$unit\")\" = enabled &&\n\
-         echo \"warning: $unit starts at each boot, even if the cluster runs it; run: systemctl disable $unit\"\n\
-         done\n\
-         for units in /etc/systemd/system /run/systemd/system; do\n\
-         rm -f $units/*.d/paceline-guard.conf $units/paceline-guard@.service\n\
-         done ;;\n\
+         paceline release-units || true ;;\n\
          esac",
     ),
     ("postrm", "postun", "systemctl daemon-reload"),

@@ -18,7 +18,7 @@ pub struct SetupOptions {
 /// Package, possible paths of a file that it contains, and the subject of the tests that need it.
 type Package = (&'static str, &'static str, &'static str);
 
-const NEEDED: [Package; 35] = [
+const NEEDED: [Package; 37] = [
     ("ansible-core", "/usr/bin/ansible-playbook", "the Ansible role"),
     ("libpam-systemd", "/usr/share/pam-configs/systemd", "login sessions"),
     ("openssh-server", "/usr/sbin/sshd", "`--cluster`, and a virtual machine"),
@@ -43,6 +43,8 @@ const NEEDED: [Package; 35] = [
     ("systemd-container", "/usr/bin/systemd-nspawn", "a host with its own systemd"),
     ("postgresql-15", "/usr/lib/postgresql/15/bin/postgres", "a real database"),
     ("python3-psycopg2", "/usr/lib/python3/dist-packages/psycopg2", "a client of that database"),
+    ("postfix", "/usr/sbin/postfix", "a unit that only starts others"),
+    ("redis-server", "/usr/bin/redis-server", "a unit with an alias, and Redis with replication"),
     ("drbd-utils", "/usr/lib/ocf/resource.d/linbit/drbd", "cluster files with DRBD"),
     ("kmod", "/usr/sbin/modprobe /sbin/modprobe", "managed file systems"),
     ("psmisc", "/usr/bin/fuser", "managed file systems"),
@@ -57,7 +59,7 @@ const NEEDED: [Package; 35] = [
 ];
 
 /// Packages for the nightly run.
-const NEEDED_AT_NIGHT: [Package; 31] = [
+const NEEDED_AT_NIGHT: [Package; 30] = [
     ("docker-registry", "/usr/bin/docker-registry", "a registry of images"),
     ("aardvark-dns", "/usr/lib/podman/aardvark-dns", "names of containers"),
     ("iptables", "/usr/sbin/iptables", "networks of containers"),
@@ -72,7 +74,6 @@ const NEEDED_AT_NIGHT: [Package; 31] = [
     ("gnupg", "/usr/bin/gpg", "the apt repository"),
     ("apt-utils", "/usr/bin/apt-ftparchive", "the apt repository"),
     ("haproxy", "/usr/sbin/haproxy", "a load balancer"),
-    ("redis-server", "/usr/bin/redis-server", "Redis with replication"),
     ("mariadb-server", "/usr/sbin/mariadbd", "a Galera cluster"),
     ("rsync", "/usr/bin/rsync", "a Galera cluster"),
     ("libvirt-daemon-system", "/usr/sbin/libvirtd", "a virtual machine"),

@@ -152,7 +152,9 @@ pub(super) fn apply_file(
     }
     outage::report_outages(outages, context);
     outage::confirm_preview(&mut client, &plan.preview, yes, context)?;
+    let old = client.request_config();
     let done = client.request_change(&ControlRequest::apply(text.clone(), Some(base)))?;
+    old.iter().for_each(|old| crate::units::note_released_units(old, config, context.output));
     print_json(done.revision, done.changed, done.only_copy);
     file.renew_draft(done.revision, &text, context.output);
     if done.changed {

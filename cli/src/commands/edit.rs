@@ -372,6 +372,9 @@ impl EditRequest<'_> {
                     differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
                     let storage = ChangeResult { revision, changed, only_copy }.describe_storage();
                     let storage = if only_copy { format!(", and {storage}") } else { String::new() };
+                    if let (Some(old), Some(new)) = (&old.parsed.config, &file.parsed.config) {
+                        crate::units::note_released_units(old, new, context.output);
+                    }
                     context.output.line(&format!("active as configuration {revision}{storage}"));
                     return before.map_or(Ok(()), |before| wait_and_check(client, context, &expected, &before));
                 }

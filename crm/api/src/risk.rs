@@ -108,6 +108,8 @@ pub enum HostFault {
     NoMessageBus,
     /// This systemd unit is active. That is a problem only if the cluster did not start it here.
     ActiveUnit(String),
+    /// The unit only starts others, or is that of another resource. The text names the remedy.
+    WrongUnit(String),
 }
 
 impl HostFault {
@@ -119,7 +121,7 @@ impl HostFault {
             HostFault::MissingUnit(unit) => Some(format!("there is no unit {unit}")),
             HostFault::MaskedUnit(unit) => Some(format!("{unit} is masked")),
             HostFault::MissingImage { image, .. } => Some(crate::image::describe_missing_image(image)),
-            HostFault::Hangs(_) | HostFault::NoMessageBus | HostFault::ActiveUnit(_) => None,
+            HostFault::Hangs(_) | HostFault::NoMessageBus | HostFault::ActiveUnit(_) | HostFault::WrongUnit(_) => None,
         }
     }
 }
@@ -141,6 +143,7 @@ impl HostProblem {
                 return Risk::new(ProblemKind::RunsTwice, format!("{resource} on {node}"), text)
                     .with_remedy(advice, format!("systemctl stop {unit}"));
             }
+            HostFault::WrongUnit(text) => return Risk::new(ProblemKind::Configuration, resource, text),
             HostFault::MissingFile(_) | HostFault::MissingUnit(_) => (missing, "install it".to_owned()),
             HostFault::MaskedUnit(unit) => (missing, format!("systemctl unmask {unit}")),
             HostFault::MissingImage { command, .. } => (missing, command.clone()),

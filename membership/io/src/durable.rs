@@ -63,6 +63,14 @@ pub fn sync_enabled_units() -> io::Result<()> {
     link.ancestors().take(2).try_for_each(|it| ignore_missing(sync_name(it)))
 }
 
+/// Writes a file that all users can read, and creates its directory.
+///
+/// # Errors
+/// Fails if the file may not be on the disk.
+pub fn write_public(path: &Path, text: &str) -> io::Result<()> {
+    create_directory(path.parent().unwrap_or(path), 0o755).and_then(|()| write(path, 0o644, text))
+}
+
 /// Syncs the directory that contains `path`.
 fn sync_name(path: &Path) -> io::Result<()> {
     let synced = File::open(path.with_file_name("."))?.sync_all();

@@ -202,7 +202,11 @@ impl JournalReader {
     /// # Errors
     /// Fails if `journalctl` cannot be started, or if the source has no writers: that would select all entries.
     pub fn start(source: &LogSource, services: &ServiceOptions, options: &[String]) -> io::Result<JournalReader> {
-        let matches = Vec::from_iter(source.writers.iter().map(|it| writer_match(it, services)));
+        let writers = BTreeSet::from_iter(source.writers.iter().map(|writer| match writer {
+            LogWriter::Unit(name) => LogWriter::Unit(crate::real_unit_name(name)),
+            other => other.clone(),
+        }));
+        let matches = Vec::from_iter(writers.iter().map(|it| writer_match(it, services)));
         if matches.is_empty() {
             return Err(io::ErrorKind::InvalidInput.into());
         }
@@ -215,7 +219,7 @@ impl JournalReader {
             command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null()).kill_on_drop(true).spawn()?;
         let lines = BufReader::new(child.stdout.take().ok_or(io::ErrorKind::BrokenPipe)?).split(b'\n');
         let is_reverse = options.iter().any(|it| it == "--reverse");
-        let joiner = LineJoiner { writers: source.writers.clone(), is_reverse, held: Vec::new() };
+        let joiner = LineJoiner { writers, is_reverse, held: Vec::new() };
         Ok(JournalReader { child, lines, joiner })
     }
 

@@ -26,5 +26,5 @@ pub use secret::{UsedSecret, provide_secrets};
 pub use secret_key::SecretKey;
 pub use service::{
     EscapedProcesses, ExitWatcher, NetworkManager, ProcessIdentity, ServiceOptions, Services, docker_wrapper,
-    image_command, lacks_image, program_directories, update_guards,
+    has_guard, image_command, lacks_image, program_directories, real_unit_name, update_guards, wrong_units,
 };

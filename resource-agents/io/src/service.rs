@@ -26,15 +26,21 @@ mod program;
 mod record;
 mod systemctl;
 mod unit;
+mod unit_check;
+mod unit_name;
+mod unit_release;
+mod unit_settings;
 
 pub(crate) use container::container_name;
 pub use container::{image_command, lacks_image, program_directories};
 pub use docker_wrapper::docker_wrapper;
 pub use escaped::EscapedProcesses;
 pub use exits::ExitWatcher;
-pub use guard::update_guards;
+pub use guard::{has_guard, update_guards};
 pub use network_manager::NetworkManager;
 pub use process_identity::ProcessIdentity;
+pub use unit_check::wrong_units;
+pub use unit_name::real_unit_name;
 
 use crate::process::RunnerOptions;
 use crate::process::lock;

@@ -75,13 +75,14 @@ fn write_units(machine: &SystemdHost, _: &str) -> Result<(), String> {
     machine.link("site.service", "etc/systemd/system/www.service")
 }
 
-fn shell(hosts: &Hosts, node: &str, script: &str) -> Result<(), String> {
+/// Runs a script in the directory of the hosts.
+pub(super) fn shell(hosts: &Hosts, node: &str, script: &str) -> Result<(), String> {
     let result = hosts.run(node, &["sh", "-exc", &format!("cd {}\n{script}", hosts.directory.display())]);
     result.map(drop).map_err(|error| format!("on {node}: {error}\n{}", hosts.logs()))
 }
 
 /// Repeats a script until it succeeds.
-fn until(hosts: &Hosts, node: &str, script: &str) -> Result<(), String> {
+pub(super) fn until(hosts: &Hosts, node: &str, script: &str) -> Result<(), String> {
     let began = Instant::now();
     while hosts.run(node, &["sh", "-ec", script]).is_err() {
         if began.elapsed() > Duration::from_secs(90) {
@@ -99,7 +100,7 @@ fn await_guard(hosts: &Hosts, node: &str, unit: &str) -> Result<(), String> {
 }
 
 fn expect_refusal(hosts: &Hosts, node: &str) -> Result<(), String> {
-    await_guard(hosts, node, "www")?;
+    await_guard(hosts, node, "site")?;
     let starts = format!(
         "for unit in {MANAGED}; do
              if systemctl start $unit || systemctl restart $unit; then exit 1; fi
@@ -118,7 +119,8 @@ fn await_holder(hosts: &Hosts, node: &str) -> Result<(), String> {
 /// Starts by hand, boots and updates of a package start no second copy. Everything that must lift the guard does.
 pub fn with_package() -> Result<(), String> {
     const BY_HAND: &str = "systemctl start site; systemctl is-active site; systemctl stop site; rm /run/ran";
-    const NO_GUARD: &str = "test -z \"$(find /etc/systemd /run/systemd/system -name 'paceline-guard*')\"";
+    const NO_GUARD: &str =
+        "test -z \"$(find /etc/systemd /run/systemd/system -name 'paceline-guard*' -o -name '*-paceline.conf')\"";
     let mut hosts = Hosts::with_package("guard", write_units)?;
     NODES.into_iter().try_for_each(|node| shell(&hosts, node, JOIN))?;
     let file = format!("{RESOURCES}prefer = {{ alpha = 1 }}\nstickiness = 100");
@@ -133,6 +135,22 @@ pub fn with_package() -> Result<(), String> {
     shell(&hosts, "alpha", &format!("systemctl restart site\n{UPDATE}\nsystemctl is-active site"))?;
     await_holder(&hosts, "alpha")?;
     shell(&hosts, "alpha", "paceline status --json | grep -q '\"failures\": *\\[\\]'")?;
+
+    // Release 0.1.0 wrote the guard under the alias, and had another name for the settings.
+    let old_files = "cd /etc/systemd/system; mv site.service.d www.service.d; rm -r paceline-aliases
+        sed -i s/site.service/www.service/g www.service.d/*
+        mv /run/systemd/system/site.service.d/zz-paceline.conf /run/systemd/system/site.service.d/50-paceline.conf
+        systemctl daemon-reload; systemctl restart pacelined";
+    shell(&hosts, "beta", old_files)?;
+    until(&hosts, "beta", "test ! -e /etc/systemd/system/www.service.d; paceline wait")?;
+    shell(&hosts, "beta", "test $(systemctl is-enabled site) = enabled")?;
+    expect_refusal(&hosts, "beta")?;
+
+    // No unit file has this alias, so only the nodes themselves know it from now on.
+    for node in NODES {
+        let disable = "systemctl disable site; systemctl enable site; test ! -L /etc/systemd/system/www.service";
+        shell(&hosts, node, disable)?;
+    }
 
     // The holder loses power, and boots without its daemon.
     shell(&hosts, "alpha", "systemctl start alarm.service; paceline resource move all beta")?;
@@ -166,12 +184,12 @@ pub fn with_package() -> Result<(), String> {
         ("resource unmanage site", "resource manage site"),
     ] {
         shell(&hosts, "gamma", &format!("paceline {lift} --wait"))?;
-        until(&hosts, "gamma", "test -e /run/paceline/unmanaged/www.service")?;
+        until(&hosts, "gamma", "test -e /run/paceline/unmanaged/site.service")?;
         shell(&hosts, "gamma", &format!("{UPDATE}\ntest ! -e /run/ran"))?;
         if lift.starts_with("property") {
             hosts.cut_power("gamma")?;
             hosts.boot("gamma")?;
-            until(&hosts, "gamma", "test -e /run/paceline/unmanaged/www.service; systemctl is-active bus.target")?;
+            until(&hosts, "gamma", "test -e /run/paceline/unmanaged/site.service; systemctl is-active bus.target")?;
             shell(&hosts, "gamma", "test ! -e /run/ran")?;
         }
         until(&hosts, "gamma", BY_HAND)?;
@@ -191,7 +209,11 @@ pub fn with_package() -> Result<(), String> {
             until(&hosts, "gamma", "paceline wait")?;
         }
         shell(&hosts, "gamma", &format!("paceline {end} --wait"))?;
-        until(&hosts, "gamma", "! systemctl -q is-active site && test ! -e /run/paceline/units/www.service/unmanaged")?;
+        until(
+            &hosts,
+            "gamma",
+            "! systemctl -q is-active site && test ! -e /run/paceline/units/site.service/unmanaged",
+        )?;
         until(&hosts, "gamma", "systemctl show -p Wants site | grep -q paceline-guard")?;
         shell(&hosts, "gamma", "! systemctl start site")?;
     }
@@ -212,10 +234,15 @@ pub fn with_package() -> Result<(), String> {
         &hosts,
         "gamma",
         &format!(
-            "dpkg --no-triggers --remove paceline >/run/said; grep 'systemctl disable' /run/said; {NO_GUARD}; {BY_HAND}"
+            "dpkg --no-triggers --remove paceline >/run/said; grep 'enable --now site' /run/said; {NO_GUARD}; {BY_HAND}"
         ),
     )?;
-    shell(&hosts, "beta", &format!("paceline cluster destroy --yes; {NO_GUARD}; {BY_HAND}"))
+    shell(&hosts, "beta", &format!("paceline cluster destroy --yes; {NO_GUARD}; {BY_HAND}"))?;
+    // `site` was enabled, and a generator starts `made`.
+    hosts.cut_power("beta")?;
+    hosts.boot("beta")?;
+    until(&hosts, "beta", "systemctl is-active bus.target")?;
+    shell(&hosts, "beta", &format!("test ! -e /run/ran; {BY_HAND}"))
 }
 
 /// A remote node has guards too. A read-only `/etc` keeps neither them nor the cluster from working, and the cluster

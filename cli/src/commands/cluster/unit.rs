@@ -4,6 +4,7 @@ use crate::commands::question::{NODE_DIRECTORY, Subject, host_name};
 use crate::commands::run_options::{RunOptions, poll};
 use crate::commands::settle::{ExpectedResult, wait_and_check};
 use crate::commands::{Context, outage};
+use crate::units::release_units;
 use api::control::ControlRequest;
 use api::join_names;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, Summary};
@@ -276,7 +277,8 @@ pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), 
     if !args.how.yes {
         let danger = format!(
             "This host, {host}, leaves the cluster{cluster} permanently.\n\
-             Its services stop or move, and {} and {STATE} are deleted,\n\
+             Its services stop or move, and their units are disabled.\n\
+             {} and {STATE} are deleted,\n\
              with the key of the certificate authority, if present. Afterwards, remove the node from the cluster file:\n\
              paceline node remove NAME\n",
             args.directory.display()
@@ -284,8 +286,7 @@ pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), 
         subject.confirm_by_text(&danger, "the name of the host", host, "this host stays in its cluster")?;
     }
     systemctl(&["disable", "--now"])?;
-    resource_agents_io::update_guards(&resource_agents::UnitGuards::default(), |_, _| Ok(()))
-        .map_err(|error| Failure::refused("cannot remove the guards of systemd units").because(error))?;
+    release_units(context.output)?;
     // The state is deleted first: with its other files, an interrupted command can run again.
     let remove = |directory| durable::remove(directory).map_err(|error| Failure::cannot("remove", directory, error));
     remove(Path::new(STATE)).and(remove(&args.directory))?;

@@ -1,8 +1,9 @@
 //! Units on a host without a message bus. `systemctl` reaches systemd over its private socket, but cannot report
-//! changes, so this is only a fallback for checks and stops.
+//! changes, so this is only a fallback for checks and stops. Guards always use it.
 
 use super::{Verdict, ok};
 use resource_agents::{Outcome, ServiceAction, UnitState};
+use std::io;
 use std::time::Duration;
 use tokio::process::Command;
 use tokio::time::sleep;
@@ -73,4 +74,15 @@ async fn read_state(unit: &str) -> Option<(UnitState, bool)> {
 async fn run(args: &[&str]) -> Option<String> {
     let output = Command::new("systemctl").args(args).kill_on_drop(true).output().await.ok()?;
     Some(String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
+/// Returns the output of `systemctl`, if it succeeds.
+pub(super) fn run_blocking(args: &[&str]) -> io::Result<String> {
+    let output = std::process::Command::new("systemctl").args(args).output()?;
+    let why = || format!("`systemctl {}` has failed: {}", args[0], String::from_utf8_lossy(&output.stderr).trim());
+    output
+        .status
+        .success()
+        .then(|| String::from_utf8_lossy(&output.stdout).into())
+        .ok_or_else(|| io::Error::other(why()))
 }

@@ -5,16 +5,17 @@
 //! action until the task times out.
 
 use super::container_scope::{find_containers, order_scopes, release_scopes, stop_containers};
+use super::unit_name::{real_unit_name, stored_aliases};
+use super::unit_release::hold_path;
+use super::unit_settings::{SettingsChange, settings_path, write_settings};
 use super::{Verdict, guard, lock, ok, package_manager, systemctl};
 use config::ResourceId;
 use futures_util::StreamExt;
 use resource_agents::{Outcome, ServiceAction, UnitGuards, UnitState};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
-use std::io::Read;
 use std::io::{self, ErrorKind};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -96,20 +97,6 @@ struct Reloads {
 #[derive(Clone)]
 struct SystemdConnection(Connection);
 
-/// Returns `true` if a unit file may start its service in a login session, which is outside the unit: with `su`, or
-/// with a script.
-fn may_use_su(file: &str) -> bool {
-    let is_script = |path: &str| {
-        let mut start = [0; 2];
-        fs::metadata(path).is_ok_and(|it| it.is_file())
-            && fs::File::open(path).and_then(|mut it| it.read_exact(&mut start)).is_ok()
-            && start == *b"#!"
-    };
-    let commands = file.lines().filter_map(|line| line.trim().strip_prefix("ExecStart="));
-    let mut words = commands.flat_map(|line| line.trim_start_matches(['-', '@', '+', '!']).split([' ', '"', '\'']));
-    words.any(|word| matches!(word.rsplit('/').next(), Some("su" | "runuser" | "sh" | "bash")) || is_script(word))
-}
-
 impl Units {
     pub(super) fn new(changed: mpsc::UnboundedSender<ResourceId>) -> Units {
         Units {
@@ -134,16 +121,20 @@ impl Units {
     }
 
     /// Runs an action. A unit has a permit from its start, or since it was found running, until it stops.
-    pub(super) async fn run_action(&self, action: ServiceAction, resource: &ResourceId, unit: &str) -> Verdict {
+    pub(super) async fn run_action(&self, action: ServiceAction, resource: &ResourceId, name: &str) -> Verdict {
+        let unit = &real_unit_name(name);
+        // A guard that was written before the unit was installed has the name of the cluster file, for up to a minute.
+        let permit = || BTreeSet::from([name, unit]).into_iter().for_each(|it| guard::permit(it, unit));
+        let revoke = || [name, unit].into_iter().for_each(guard::revoke);
         match action {
-            ServiceAction::Start => guard::permit(unit, unit),
-            ServiceAction::Stop => guard::revoke(unit),
+            ServiceAction::Start => permit(),
+            ServiceAction::Stop => revoke(),
             ServiceAction::Check => {}
         }
         let verdict = self.repeat_action(action, resource, unit).await;
         match (action, verdict.0) {
-            (ServiceAction::Check, Outcome::Ok) => guard::permit(unit, unit),
-            (_, Outcome::NotRunning | Outcome::NotInstalled) => guard::revoke(unit),
+            (ServiceAction::Check, Outcome::Ok) => permit(),
+            (_, Outcome::NotRunning | Outcome::NotInstalled) => revoke(),
             _ => {}
         }
         verdict
@@ -153,7 +144,7 @@ impl Units {
     /// [`Duration::MAX`] if there is no limit, and `None` if it is unknown.
     pub(super) async fn stop_time(&self, unit: &str) -> Option<Duration> {
         let (link, mut longest) = (self.connection().await.ok()?, None);
-        for id in systemctl::with_triggered(unit).await? {
+        for id in systemctl::with_triggered(&real_unit_name(unit)).await? {
             let Some(interface) = result_interface(&id) else { continue };
             let path: OwnedObjectPath = link.call_manager("LoadUnit", &id).await.ok()?;
             let name = if id.ends_with(".service") { "TimeoutStopUSec" } else { "TimeoutUSec" };
@@ -165,7 +156,7 @@ impl Units {
 
     /// Kills all processes of a unit, and those of the service of a socket or timer.
     pub(super) async fn kill(&self, unit: &str) {
-        for id in systemctl::with_triggered(unit).await.unwrap_or_default() {
+        for id in systemctl::with_triggered(&real_unit_name(unit)).await.unwrap_or_default() {
             systemctl::kill(&id).await;
         }
     }
@@ -174,26 +165,34 @@ impl Units {
     /// others on another node, so it must start them itself. Returns a verdict if it does not.
     async fn permit_requirements(&self, link: &SystemdConnection, unit: &str) -> zbus::Result<Option<Verdict>> {
         let guarded = |name: &str| lock(&self.guards).as_ref()?.units.get(name).cloned();
-        let (own, began) = (guarded(unit).map(|it| it.outermost), Instant::now());
+        let (aliases, began, mut own) = (stored_aliases(), Instant::now(), None);
         let (mut open, mut seen) = (vec![unit.to_owned()], BTreeSet::new());
         while let Some(next) = open.pop() {
             let path: OwnedObjectPath = link.call_manager("LoadUnit", &next).await?;
-            for name in link.get_list(&path, "Names").await? {
-                let Some(other) = guarded(&name) else { continue };
-                if next == unit || !other.is_managed || own.as_ref() == Some(&other.outermost) {
-                    guard::permit(&name, unit);
-                    continue;
+            let mut names = link.get_list(&path, "Names").await?;
+            names.extend(aliases.iter().filter(|(_, real)| *real == next).map(|(alias, _)| alias.clone()));
+            if let Some(other) = names.iter().find_map(|it| guarded(it)) {
+                if next == unit {
+                    own = Some(other.outermost.clone());
                 }
-                while !guard::is_permitted(&name) {
+                if !other.is_managed || own == Some(other.outermost) {
+                    guard::permit(&next, unit);
+                }
+                while !guard::is_permitted(&next) {
                     if began.elapsed() > REQUIREMENT_WAIT {
-                        let why = format!("{unit} requires {name}, which does not run here; put both in one group");
+                        let why = format!("{unit} requires {next}, which does not run here; put both in one group");
                         return Ok(Some((Outcome::Error, why)));
                     }
                     sleep(RETRY_PAUSE).await;
                 }
             }
-            for kind in ["Requires", "BindsTo"] {
-                open.extend(link.get_list(&path, kind).await?.into_iter().filter(|it| seen.insert(it.clone())));
+            for kind in ["Requires", "BindsTo", "Wants", "Triggers"] {
+                let names = link.get_list(&path, kind).await?;
+                // The unit of a deleted resource is now an ordinary dependency.
+                names.iter().filter(|it| hold_path(it).exists()).for_each(|it| guard::permit(it, unit));
+                if matches!(kind, "Requires" | "BindsTo") {
+                    open.extend(names.into_iter().filter(|it| seen.insert(it.clone())));
+                }
             }
         }
         Ok(None)
@@ -447,17 +446,10 @@ impl Units {
         }
     }
 
-    /// Gives the cluster control of a unit: systemd no longer restarts it. When the host shuts down, systemd stops it
-    /// only after this daemon, which stops it in the cluster's order.
+    /// Makes sure that systemd has read the settings of a managed unit. Usually they were written with its guard.
     async fn take_control(&self, link: &SystemdConnection, path: &OwnedObjectPath, id: &str) -> zbus::Result<()> {
-        let restart = if id.ends_with(".service") { "[Service]\nRestart=no\n" } else { "" };
         let file = link.get_property(path, UNIT_INTERFACE, "FragmentPath").await?;
-        // Not for all units: the users of an SSH server need their sessions.
-        let uses_su = id.ends_with(".service") && fs::read_to_string(file).is_ok_and(|it| may_use_su(&it));
-        let sessions = if uses_su { "Environment=XDG_SESSION_CLASS=none\n" } else { "" };
-        let text =
-            format!("# made by pacelined, which manages this unit\n[Unit]\nBefore={OWN_UNIT}\n{restart}{sessions}");
-        let written = match write_settings(id, &text) {
+        let written = match write_settings(id, file.as_ref()) {
             Ok(written) => written,
             Err(error) => {
                 tracing::warn!(%error, "cannot write settings of {id}: systemd may restart it or stop it too early");
@@ -484,29 +476,6 @@ impl Reloads {
         }
         Ok(())
     }
-}
-
-/// Result of writing the settings of a unit.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum SettingsChange {
-    There,
-    New,
-    Changed,
-}
-
-fn settings_path(id: &str) -> PathBuf {
-    Path::new(RUNTIME_UNITS).join(format!("{id}.d")).join("50-paceline.conf")
-}
-
-fn write_settings(id: &str, text: &str) -> io::Result<SettingsChange> {
-    let path = settings_path(id);
-    let written = fs::read_to_string(&path).ok();
-    if written.as_deref() == Some(text) {
-        return Ok(SettingsChange::There);
-    }
-    fs::create_dir_all(path.parent().unwrap_or(&path))?;
-    fs::write(path, text)?;
-    Ok(if written.is_some() { SettingsChange::Changed } else { SettingsChange::New })
 }
 
 /// Reports changes of watched units until the connection ends. Then it reports all units, as changes may be missed.

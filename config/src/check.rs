@@ -51,6 +51,7 @@ pub(crate) fn check(config: &Config, spots: &Positions, report: &mut Report<'_>)
     check.check_similar_names();
     check.check_guests();
     check.check_unique_services();
+    check.check_claims();
     check.check_group_members();
     check.check_levels();
     check.check_heuristics();
@@ -61,6 +62,7 @@ pub(crate) fn check(config: &Config, spots: &Positions, report: &mut Report<'_>)
     check.check_actions();
     check.check_quorum();
     check.check_fencing();
+    check.check_lock_outs();
     check.check_wiring();
     check.check_certificates();
     check.check_watchdogs();

@@ -76,6 +76,9 @@ pub struct Device {
     pub call_limit: u32,
     /// Options of single actions, which replace those of the device.
     pub actions: BTreeMap<DeviceAction, ActionOptions>,
+    /// `true` if a lock-out by this device is enough for a failover, although the node keeps running.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub accepts_lock_out_only: bool,
 }
 
 /// Action that the cluster requests from a fence agent.
@@ -147,6 +150,7 @@ impl Device {
             random_delay: Duration::ZERO,
             call_limit: 1,
             actions: BTreeMap::new(),
+            accepts_lock_out_only: false,
         }
     }
 

@@ -81,7 +81,7 @@ impl Device {
         let selects = |name: &str| match address {
             Some(_) => CHAINED.contains(&name),
             // The timeout of a watchdog decides whether it resets its host in time.
-            None if self.needs_watchdog() => name != "accept_pause_risk",
+            None if self.needs_watchdog() => name != crate::ACCEPT_PAUSE_RISK,
             None if ["plug", "port", "ipport"].contains(&name) => false,
             None => !is_secret(name) && !NO_WIRING.iter().any(|part| name.contains(part)),
         };

@@ -5,7 +5,7 @@ use crate::error::{EditError, Result};
 use crate::resource::set_meta;
 use crate::table::{add_row, parse_value, plain_text, rows_mut, set_pairs, set_value, table_of, text_list};
 use crate::words::{CommandWords, Pair, ResourceArgs};
-use config::{DeviceAction, DeviceId, MAX_CALLS, OptionTable, format_duration, parse_duration};
+use config::{ACCEPT_LOCK_OUT_ONLY, DeviceAction, DeviceId, MAX_CALLS, OptionTable, format_duration, parse_duration};
 use toml_edit::{Array, InlineTable, Item, TableLike, Value};
 
 const CREATE_USAGE: &str = "fencing create NAME AGENT nodes=NODE,NODE [NAME=VALUE ...]";
@@ -123,18 +123,16 @@ fn is_nodes(name: &str) -> bool {
 }
 
 fn set_params(table: &mut dyn TableLike, pairs: &[Pair<'_>]) {
-    set_pairs(
-        table,
-        "params",
-        pairs.iter().copied().filter(|it| !is_nodes(it.0) && !it.0.starts_with(PACEMAKER_PREFIX)),
-    );
+    let is_option = |name: &str| is_nodes(name) || name.starts_with(PACEMAKER_PREFIX) || name == ACCEPT_LOCK_OUT_ONLY;
+    set_pairs(table, "params", pairs.iter().copied().filter(|it| !is_option(it.0)));
 }
 
 /// Sets all options except the nodes and the parameters of the agent.
 fn set_options(table: &mut dyn TableLike, pairs: &[Pair<'_>]) -> Result {
     let has = |name: &str| pairs.iter().any(|it| it.0 == name);
     for pair @ &(name, text) in pairs.iter().filter(|it| !is_nodes(it.0)) {
-        let Some(option) = name.strip_prefix(PACEMAKER_PREFIX) else { continue };
+        let own = (name == ACCEPT_LOCK_OUT_ONLY).then_some(name);
+        let Some(option) = name.strip_prefix(PACEMAKER_PREFIX).or(own) else { continue };
         match option.split_once('_').unwrap_or_default() {
             // The cluster never requests the list of nodes from a device.
             ("host", "check") | ("list", "action" | "timeout" | "retries") => {}

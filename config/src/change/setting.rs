@@ -89,6 +89,7 @@ pub(super) fn device(of: &Device) -> Fields {
         random_delay,
         call_limit,
         actions,
+        accepts_lock_out_only,
     } = of;
     let mut fields = Fields::default();
     fields.set("agent", agent);
@@ -99,6 +100,7 @@ pub(super) fn device(of: &Device) -> Fields {
     fields.set_table("delay", node_delays.iter().map(|(node, delay)| (node, format_duration(*delay))));
     fields.set("random-delay", format_duration(*random_delay));
     fields.set("call-limit", call_limit);
+    fields.set(crate::ACCEPT_LOCK_OUT_ONLY, accepts_lock_out_only);
     fields.set("enabled", enabled);
     fields.set_some("plug-parameter", plug_parameter.as_ref());
     for (action, ActionOptions { call, timeout, retries }) in actions {

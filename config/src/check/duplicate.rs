@@ -1,15 +1,18 @@
 //! Checks for duplicates: names, group members, devices of a level, constraints.
 
 use super::Check;
+use super::together::Together;
 use crate::agent::{AgentRef, Container, Service};
+use crate::claim::Claim;
 use crate::constraint::{LocationScore, OrderAction, OrderKind};
 use crate::id::ResourceId;
 use crate::position::ConfigPart;
 use crate::replica::REPLICA;
 use crate::written::ResourceKind;
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-impl Check<'_, '_, '_> {
+impl<'c> Check<'c, '_, '_> {
     /// Reports nodes or resources whose names differ only in case. Host names and some agents ignore case.
     pub(super) fn check_similar_names(&mut self) {
         let nodes = self.config.nodes.keys().map(|it| ("nodes", it.as_str(), ConfigPart::Node(it.clone())));
@@ -24,16 +27,12 @@ impl Check<'_, '_, '_> {
         }
     }
 
-    /// Reports two resources that manage the same unit, container or address: one would stop what the other starts.
+    /// Reports two resources that manage the same unit or container: one would stop what the other starts.
     pub(super) fn check_unique_services(&mut self) {
         let mut users: BTreeMap<String, &ResourceId> = BTreeMap::new();
         for (name, agent) in &self.config.resources {
             let services = match agent {
                 AgentRef::Service(Service::Unit(unit)) => vec![format!("the same unit, {unit}")],
-                // An invalid address is reported by the parser.
-                AgentRef::Service(Service::Address(address)) if !address.ip.is_unspecified() => {
-                    vec![format!("the same address, {}", address.ip)]
-                }
                 AgentRef::Service(Service::Container(container)) => self.container_services(name, container),
                 _ => continue,
             };
@@ -46,14 +45,47 @@ impl Check<'_, '_, '_> {
         }
     }
 
-    /// Returns the names and addresses of a resource's containers. Reports those that its instances would share.
+    /// Rejects two resources for one address or one disk. Nothing would keep them on the same node.
+    pub(super) fn check_claims(&mut self) {
+        let config = self.config;
+        let together = LazyCell::new(|| Together::build(config, self.spots, &self.pairs()).sets());
+        let companions = |name| together.iter().find(|set| set.contains(&name)).cloned().unwrap_or_else(|| vec![name]);
+        let may_run = |name, node| companions(name).iter().all(|it| config.allowed_nodes(it.as_str()).contains(node));
+        let (mut owners, mut found) = (BTreeMap::<String, Vec<(&ResourceId, Claim)>>::new(), Vec::new());
+        for (name, claim) in
+            config.resources.keys().flat_map(|name| config.claims(name).into_iter().map(move |it| (name, it)))
+        {
+            let conflicts = |(other, theirs): &&(&'c ResourceId, Claim)| {
+                let are_parts = claim.part.is_some() && theirs.part.is_some() && claim.part != theirs.part;
+                let is_same_group = config.group_of(name).is_some_and(|it| it.chain(other.as_str()).is_some());
+                *other != name
+                    && !(are_parts && (is_same_group || companions(name).contains(other)))
+                    && (!claim.is_local || config.nodes.keys().any(|it| may_run(name, it) && may_run(other, it)))
+            };
+            let earlier = owners.entry(claim.object.clone()).or_default();
+            if let Some((other, theirs)) = earlier.iter().find(conflicts) {
+                let hint = match (claim.part.is_some() && theirs.part.is_some(), claim.is_local) {
+                    (true, _) => "put them into one group, so that they run on the same node",
+                    (_, true) => {
+                        "remove one of the two; if each node has a disk of its own, separate them with `avoid`"
+                    }
+                    _ => "remove one of the two",
+                };
+                found.push((name, format!("`{name}` and `{other}` manage the same {}", claim.object), hint));
+            }
+            earlier.push((name, claim));
+        }
+        for (name, message, hint) in found {
+            let span = self.spots.position(&ConfigPart::Resource(name.clone()));
+            self.report.reject_new(span, message, Some(hint.to_owned()));
+        }
+    }
+
+    /// Returns the names of a resource's containers. Reports names and addresses that its instances would share.
     fn container_services(&mut self, name: &ResourceId, container: &Container) -> Vec<String> {
-        let addresses = self.config.container_addresses(name, container).filter(|ip| !ip.is_unspecified());
-        let mut services: Vec<String> = addresses.map(|ip| format!("the same address, {ip}")).collect();
         if container.is_replicated {
             let numbers = 0..self.config.replicas_of(name);
-            services.extend(numbers.map(|number| format!("containers with the same name, {name}.{number}")));
-            return services;
+            return numbers.map(|number| format!("containers with the same name, {name}.{number}")).collect();
         }
         let is_cloned = || {
             let chain = self.config.written.chain(name.as_str()).unwrap_or_default();
@@ -72,8 +104,7 @@ impl Check<'_, '_, '_> {
             let span = self.spots.position(&ConfigPart::Resource(name.clone()));
             self.report.error(span, message, Some("set `replicas`, without a clone".to_owned()));
         }
-        services.push(format!("containers with the same name, {name}"));
-        services
+        vec![format!("containers with the same name, {name}")]
     }
 
     /// Reports resources that are listed twice in a group or belong to two groups.

@@ -4,7 +4,7 @@ use super::Check;
 use crate::device::{Device, REDFISH, WATCHDOG};
 use crate::id::NodeId;
 use crate::position::ConfigPart;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl Check<'_, '_, '_> {
     /// Warns if fencing is disabled or a node has no fence device.
@@ -22,6 +22,22 @@ impl Check<'_, '_, '_> {
                 format!("no fence device covers the node `{node}`: a node that cannot be fenced blocks recovery");
             let hint = "add it to `nodes` of a [fencing.NAME]".to_owned();
             self.report.warning(self.spots.position(&ConfigPart::Node(node.clone())), message, Some(hint));
+        }
+    }
+
+    /// Rejects devices that only lock a node out, if a service would then run twice.
+    pub(super) fn check_lock_outs(&mut self) {
+        let mut reported = BTreeSet::new();
+        for node in self.config.levels.keys() {
+            let found = self.config.unaccepted_lock_outs(node, Device::only_locks_out);
+            for (device, resource) in found.into_iter().filter(|(device, _)| reported.insert(&device.name)) {
+                let (message, hint) = crate::describe_lock_out(node, device, resource);
+                self.report.reject_new(
+                    self.spots.position(&ConfigPart::Device(device.name.clone())),
+                    message,
+                    Some(hint),
+                );
+            }
         }
     }
 

@@ -418,6 +418,13 @@ pub(crate) static FENCING: Section = Section {
         )
         .peer("target-role"),
         Opt::new(
+            crate::ACCEPT_LOCK_OUT_ONLY,
+            ValueKind::Bool,
+            OptionDefault::Bool(false),
+            "Whether services fail over when this device has only locked their node out of a disk or a port, as \
+             `fence_scsi` does. They then run twice until that node stops them.",
+        ),
+        Opt::new(
             "plug-parameter",
             ValueKind::Text,
             OptionDefault::Unset("`plug`, or `port` if the agent supports only that"),

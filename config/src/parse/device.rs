@@ -44,6 +44,7 @@ pub(super) fn read(
             delay: fields.duration("delay"),
             random_delay: fields.duration("random-delay"),
             enabled: fields.bool("enabled"),
+            accepts_lock_out_only: fields.bool(crate::ACCEPT_LOCK_OUT_ONLY),
             call_limit: fields.integer("call-limit"),
             actions: read_actions(&fields, report),
             ..Device::new(id.clone(), &read_agent(&fields, report))

@@ -48,6 +48,9 @@ impl Writer {
         if !device.enabled {
             table.push_line("enabled", "false");
         }
+        if device.accepts_lock_out_only {
+            table.push_line(crate::ACCEPT_LOCK_OUT_ONLY, "true");
+        }
         push_call_options(device, &mut table);
         self.push_table(table);
     }

@@ -47,6 +47,20 @@ pub enum AgentRef {
     },
 }
 
+impl AgentRef {
+    /// Returns `true` if both may run the same service: they have the same agent, unit, command line or image.
+    #[must_use]
+    pub fn is_like(&self, other: &AgentRef) -> bool {
+        let key = |agent: &AgentRef| match agent {
+            AgentRef::Command(lines) => lines.start.clone(),
+            AgentRef::Service(Service::Program(it)) => it.run.clone(),
+            AgentRef::Service(Service::Container(it)) => it.image.clone(),
+            other => format!("{other:?}"),
+        };
+        key(self) == key(other)
+    }
+}
+
 impl Default for AgentRef {
     fn default() -> Self {
         AgentRef::Command(CommandLines::default())

@@ -14,7 +14,7 @@ const SHARED_TYPES: [&str; 7] = ["cvfs", "gfs2", "iso9660", "none", "ocfs2", "sq
 const DISK_NAMES: [(&str, &str); 5] =
     [("UUID=", "by-uuid"), ("-U", "by-uuid"), ("LABEL=", "by-label"), ("-L", "by-label"), ("PARTUUID=", "by-partuuid")];
 
-/// Something that only one resource may manage.
+/// An address or a disk that only one resource may manage.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Claim {
     /// Kind and name in one spelling, such as "address, 10.0.0.1".

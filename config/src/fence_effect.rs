@@ -1,10 +1,10 @@
-//! What a fencing ends. A device that cuts the power ends everything on a host. One that locks it out of a disk leaves
+//! Effects of fence devices. A device that cuts the power ends everything on a host. One that locks it out of a disk leaves
 //! it running, and a watchdog is paused with its virtual machine. The cluster file must accept these two risks.
 
 use crate::agent::AgentRef;
 use crate::cluster::Config;
 use crate::device::{Confirm, Device};
-use crate::id::{NodeId, ResourceId};
+use crate::id::{DeviceId, NodeId, ResourceId};
 use crate::meta::Requires;
 use crate::pacemaker_value::parse_boolean;
 use crate::written::{ResourceKind, possible_values};
@@ -67,6 +67,20 @@ impl Config {
         devices.filter_map(|device| Some((device, survivor()?))).collect()
     }
 
+    /// Returns why a device must not fence a node, if only the metadata of its agent shows that it `unfences` nodes.
+    /// The checks of the file cannot find such a device.
+    pub fn lock_out_problem(
+        &self,
+        node: &NodeId,
+        name: &DeviceId,
+        unfences: impl Fn(&Device) -> bool,
+    ) -> Option<String> {
+        let device = self.devices.get(name).filter(|it| unfences(it) && !it.only_locks_out())?;
+        let found = self.unaccepted_lock_outs(node, |it| unfences(it) || it.only_locks_out());
+        let (message, hint) = describe_lock_out(node, device, found.iter().find(|(it, _)| it.name == *name)?.1);
+        Some(format!("{message}; {hint}"))
+    }
+
     /// Returns the device that would confirm the fencing of a node that is a paused virtual machine, unless it accepts
     /// this.
     #[must_use]
@@ -104,8 +118,7 @@ impl Config {
 }
 
 /// Describes a result of [`Config::unaccepted_lock_outs`]. Returns the message and the remedy.
-#[must_use]
-pub fn describe_lock_out(node: &NodeId, device: &Device, resource: &ResourceId) -> (String, String) {
+pub(crate) fn describe_lock_out(node: &NodeId, device: &Device, resource: &ResourceId) -> (String, String) {
     let name = &device.name;
     (
         format!("[fencing.{name}] only locks `{node}` out, so `{resource}` would keep running there, and run twice"),

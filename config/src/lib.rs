@@ -76,7 +76,7 @@ pub use constraint::{
 pub use cycle::strong_components;
 pub use device::{ActionOptions, Confirm, Device, DeviceAction, Level, MAX_CALLS, NO_PLUG, SBD, WATCHDOG};
 pub use duration::{DurationError, format_duration, parse_duration, to_millis};
-pub use fence_effect::{ACCEPT_LOCK_OUT_ONLY, ACCEPT_PAUSE_RISK, describe_lock_out, describe_pause_risk};
+pub use fence_effect::{ACCEPT_LOCK_OUT_ONLY, ACCEPT_PAUSE_RISK, describe_pause_risk};
 pub use given::{OptionError, OptionTable, ParsedOption};
 pub use id::{AlertId, DeviceId, JobId, MAX_NAME, NameError, NodeId, ResourceId, SecretId};
 pub use job::{Job, Schedule};

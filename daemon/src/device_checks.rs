@@ -1,7 +1,7 @@
 //! Checks the fence devices that are new in a cluster file before the file is applied: a wrong password must be noticed
 //! now, and not when the device is needed.
 
-use config::{Device, NodeId};
+use config::{ACCEPT_LOCK_OUT_ONLY, Device, NodeId};
 use crm::host_check::HostNeeds;
 use fencing::{Description, agent, check, describe_wrong_state};
 use resource_agents_io::{scan, watchdog::WatchdogHost};
@@ -38,6 +38,13 @@ pub fn check_devices(needs: &HostNeeds, directories: &[PathBuf]) -> Vec<String> 
 fn check_device(device: &Device, node: &NodeId, directories: &[PathBuf]) -> Result<bool, String> {
     let metadata = scan::read_metadata_blocking(agent::metadata_invocation(&device.agent, directories)).ok();
     let description = metadata.as_ref().map(Description::from_metadata);
+    if description.as_ref().is_some_and(|it| it.automatic_on.is_some()) && !device.accepts_lock_out_only {
+        return Err(format!(
+            "{} only locks {node} out, so its services would run twice: put a power switch or a watchdog into the same \
+             level, or accept the risk with {ACCEPT_LOCK_OUT_ONLY} = true",
+            device.name
+        ));
+    }
     let Some(invocation) = check::check_invocation(device, description.as_ref(), node, directories)? else {
         return Ok(false);
     };

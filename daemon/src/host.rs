@@ -125,7 +125,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
             key: key.clone(),
             run_queue: RunQueue::default(),
             permissions,
-            watchdog: WatchdogDriver::new(Arc::clone(&events.watchdog_news)),
+            watchdog: WatchdogDriver::new(Arc::clone(&events.watchdog_news), local.simulated_watchdog),
             manager,
             inputs: input_sender,
         };

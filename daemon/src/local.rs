@@ -47,6 +47,9 @@ pub struct LocalConfig {
     /// `true` if the node joins in standby after each boot of its host, and after each stop of its daemon.
     #[serde(default)]
     pub start_in_standby: bool,
+    /// `true` in tests that play the hardware: a plain file then counts as a watchdog.
+    #[serde(default)]
+    pub simulated_watchdog: bool,
     /// `cluster.toml` next to the local file, unless that is `cluster_file`. Operators may expect it to have an effect.
     #[serde(skip)]
     ignored_file: Option<PathBuf>,

@@ -6,7 +6,7 @@
 
 use api::WatchdogCheck;
 use fencing::watchdog::{Watchdog, WatchdogCommand, WatchdogKeeper};
-use resource_agents_io::watchdog::{Device, WatchdogHost, is_virtual_machine};
+use resource_agents_io::watchdog::{Device, WatchdogHost, is_virtual_machine, simulate_devices};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -59,14 +59,19 @@ pub struct WatchdogDriver {
     worker: Option<WatchdogThread>,
     /// Set while the thread arms the device.
     is_arming: bool,
+    is_virtual: bool,
     /// Last check of the configured watchdog. An armed one with a problem is still fed, but no longer promised.
     pub check: Option<WatchdogCheck>,
 }
 
 impl WatchdogDriver {
     /// Creates a driver without a watchdog. `news` is notified when [`WatchdogDriver::apply_config`] must be called.
-    pub fn new(news: Arc<Notify>) -> WatchdogDriver {
-        WatchdogDriver { keeper: WatchdogKeeper::default(), news, worker: None, is_arming: false, check: None }
+    pub fn new(news: Arc<Notify>, is_simulated: bool) -> WatchdogDriver {
+        if is_simulated {
+            simulate_devices();
+        }
+        let (keeper, is_virtual) = (WatchdogKeeper::default(), is_virtual_machine());
+        WatchdogDriver { keeper, news, worker: None, is_arming: false, is_virtual, check: None }
     }
 
     /// Arms this watchdog, or disarms one that is no longer configured. Returns `true` if the promised timeout or
@@ -76,7 +81,10 @@ impl WatchdogDriver {
         while let Some(answer) = self.worker.as_ref().and_then(|worker| worker.answers.try_recv().ok()) {
             self.on_reply(now, answer);
         }
-        self.check.take_if(|_| wanted.is_none());
+        if wanted.is_none() || self.check.is_none() {
+            // The members must know a virtual machine before a cluster file gives it a watchdog.
+            self.check = self.is_virtual.then_some(WatchdogCheck { is_virtual: true, problem: None });
+        }
         match self.keeper.next_command(now, wanted, able) {
             Some(WatchdogCommand::Arm(watchdog)) if self.is_arming => {
                 tracing::error!("cannot arm the watchdog {}: it does not respond", watchdog.device.display());
@@ -188,8 +196,7 @@ fn start_thread(news: Arc<Notify>) -> std::io::Result<WatchdogThread> {
 /// Returns the reply for a check of the device with this name.
 fn checked(name: &Path, problem: Option<String>) -> WatchdogReply {
     let problem = problem.map(|why| format!("the watchdog {} is not usable: {why}", name.display()));
-    // A plain file simulates a device in tests, which then play the hardware.
-    WatchdogReply::Checked(WatchdogCheck { is_virtual: !name.is_file() && is_virtual_machine(), problem })
+    WatchdogReply::Checked(WatchdogCheck { is_virtual: is_virtual_machine(), problem })
 }
 
 /// Handles requests until the daemon ends. An armed device then stays armed.
@@ -259,7 +266,7 @@ mod tests {
         let path = std::env::temp_dir().join(format!("paceline-watchdog-{}", std::process::id()));
         std::fs::write(&path, "").unwrap();
         let watchdog = Watchdog { device: path.clone(), timeout: Duration::from_secs(5) };
-        let mut driver = WatchdogDriver::new(Arc::default());
+        let mut driver = WatchdogDriver::new(Arc::default(), true);
         assert!(!driver.apply_config(Some(&watchdog), false), "it may not live yet");
         until_changed(&mut driver, Some(&watchdog));
         assert_eq!(driver.promised_timeout(), Some(watchdog.timeout));
@@ -274,7 +281,7 @@ mod tests {
         let path = std::env::temp_dir().join(format!("paceline-watchdog-later-{}", std::process::id()));
         std::fs::write(&path, "").unwrap();
         let watchdog = Watchdog { device: path.clone(), timeout: Duration::from_secs(5) };
-        let mut driver = WatchdogDriver::new(Arc::default());
+        let mut driver = WatchdogDriver::new(Arc::default(), true);
         until_changed(&mut driver, Some(&watchdog));
         assert_eq!(driver.check, Some(WatchdogCheck::default()));
         std::fs::remove_file(path).unwrap();
@@ -292,7 +299,7 @@ mod tests {
         // Opening a pipe without a reader blocks forever.
         let path = std::env::temp_dir().join(format!("paceline-watchdog-pipe-{}", std::process::id()));
         nix::unistd::mkfifo(&path, nix::sys::stat::Mode::S_IRWXU).unwrap();
-        let mut driver = WatchdogDriver::new(Arc::default());
+        let mut driver = WatchdogDriver::new(Arc::default(), true);
         let watchdog = Watchdog { device: PathBuf::from(&path), timeout: Duration::from_secs(5) };
         let began = Instant::now();
         for _ in 0..10 {

@@ -41,8 +41,8 @@ pub struct Description {
 pub enum RebootMethod {
     /// One `reboot` call to the agent.
     Whole,
-    /// `off`, which confirms fencing, then `on`. A `reboot` call of such an agent does the same, but returns only after
-    /// the node has power again.
+    /// `off`, which confirms fencing, then `on`. If the device [cuts the power](config::Device::cuts_power), a `reboot`
+    /// call does the same, but returns only after the node has power again.
     Halves,
     /// No reboot: the node is switched off and stays off.
     Off,
@@ -87,7 +87,7 @@ impl Description {
     pub fn reboot_method(&self, params: &BTreeMap<String, String>) -> RebootMethod {
         let method = params.get(METHOD).or(self.method.as_ref());
         match method {
-            _ if !self.reboots => RebootMethod::Off,
+            _ if !self.reboots || self.automatic_on.is_some() => RebootMethod::Off,
             Some(method) if method.eq_ignore_ascii_case(CYCLE) => RebootMethod::Whole,
             _ if self.has_halves => RebootMethod::Halves,
             _ => RebootMethod::Whole,

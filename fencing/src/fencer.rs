@@ -472,7 +472,9 @@ impl Fencer {
     /// Returns the reason why the current attempt of a request must not rely on a device.
     fn barred_because(&self, request: &FencingRequest, device: &DeviceId) -> Option<String> {
         let wrong: &[OffReport] = if request.is_retest { &[] } else { &self.wrong };
-        barred_because(self.config.as_ref()?, wrong, &request.target, device)
+        let (config, target) = (self.config.as_ref()?, &request.target);
+        let unfences = |it: &Device| self.descriptions.get(&it.agent).is_some_and(|agent| agent.automatic_on.is_some());
+        barred_because(config, wrong, target, device).or_else(|| config.lock_out_problem(target, device, unfences))
     }
 
     /// Returns the time from a confirmation until its target has replied, or is known to be lost. The loss of a member

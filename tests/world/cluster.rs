@@ -219,7 +219,7 @@ impl ClusterFile {
         let plugs = plugs.join(", ");
         text.extend(self.miswired.map(crate::wiring::board_config));
         if self.watchdogs != WatchdogUse::Alone {
-            text.push_str("[fencing.power]\nagent = \"fence_world\"\ntimeout = \"5s\"\n");
+            text.push_str("[fencing.power]\nagent = \"fence_dummy\"\naccept-lock-out-only = true\ntimeout = \"5s\"\n");
             let remote =
                 if self.remote == Some(RemoteFencing::Power) { format!(", {:?}", remote::NAME) } else { String::new() };
             append(&mut text, format_args!("nodes = [{plugs}{remote}]\n"));

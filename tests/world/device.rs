@@ -47,7 +47,7 @@ impl FenceCapabilities {
         let (automatic, on_target) = (u8::from(self.lets_in), u8::from(self.on_target));
         let method = if self.cycles { "cycle" } else { "onoff" };
         format!(
-            "<resource-agent name=\"fence_world\"><parameters><parameter name=\"method\"><content type=\"select\" \
+            "<resource-agent name=\"fence_dummy\"><parameters><parameter name=\"method\"><content type=\"select\" \
              default=\"{method}\"/></parameter></parameters><actions><action name=\"status\"/>\
              <action name=\"on\" automatic=\"{automatic}\" \
              on_target=\"{on_target}\"/><action name=\"off\"/>{reboot}</actions></resource-agent>"

@@ -122,7 +122,9 @@ fn can_be_refused(part: Option<&StepPart>) -> bool {
 }
 
 fn site(nodes: &[&str]) -> Site {
-    let device = format!("[fencing.power]\nagent = \"fence_world\"\ntimeout = \"5s\"\nnodes = {nodes:?}\n");
+    let device = format!(
+        "[fencing.power]\nagent = \"fence_dummy\"\naccept-lock-out-only = true\ntimeout = \"5s\"\nnodes = {nodes:?}\n"
+    );
     let quorum = if nodes.len() == 2 { "[quorum]\ntwo-node = true\n" } else { "" };
     let address = |(number, name): (usize, &&str)| ((*name).to_owned(), format!("10.0.0.{}", number + 1));
     Site {

@@ -14,7 +14,7 @@ use resource_agents::{Exit, Invocation};
 use std::time::Duration;
 
 /// Name of the simulated fence agent.
-pub(crate) const FENCE_AGENT: &str = "fence_world";
+pub(crate) const FENCE_AGENT: &str = "fence_dummy";
 
 /// Exit code of the fence agent's `status` action for a node that is off.
 pub(crate) const EXIT_OFF: i32 = 2;
@@ -286,7 +286,7 @@ mod tests {
             Some(AgentCall::Service(ServiceAction::Stop, 1))
         );
         assert_eq!(read(&invocation("/bin/sh", &["-c", "rm -rf db"], None)), None);
-        let fence = invocation("fence_world", &[], Some("action=reboot\nplug=beta\n"));
+        let fence = invocation(FENCE_AGENT, &[], Some("action=reboot\nplug=beta\n"));
         assert_eq!(read(&fence), Some(AgentCall::Reboot(1)));
     }
 

@@ -17,7 +17,7 @@ pub(crate) const BOARD: &str = "board";
 /// Returns the table of the board. It comes before the power switch.
 pub(crate) fn board_config(node: usize) -> String {
     format!(
-        "[fencing.{BOARD}]\nagent = \"fence_world\"\ntimeout = \"5s\"\nnodes = {{ {} = \"{BOARD}\" }}\n",
+        "[fencing.{BOARD}]\nagent = \"fence_dummy\"\naccept-lock-out-only = true\ntimeout = \"5s\"\nnodes = {{ {} = \"{BOARD}\" }}\n",
         MACHINES[node]
     )
 }

@@ -83,6 +83,7 @@ pub fn up(
     let (text, notes) = start_options.text.adapt_to(layout, &description.seats)?;
     config::parse_stored(&text).config.iter().try_for_each(client::expect_no_secrets)?;
     check(&text)?;
+    layout.expect_no_real_service(&text)?;
     if start_options.dry_run {
         return Ok(StartedSandbox { description, notes, summary: None });
     }

@@ -1,5 +1,6 @@
 //! `paceline agent`: agents that are installed on this host.
 
+mod managed;
 mod plugs;
 mod trial;
 
@@ -33,7 +34,8 @@ pub(crate) enum AgentCommand {
     },
     /// Start, monitor and stop a service with its agent, and check that the agent works as a cluster requires
     ///
-    /// No cluster is needed. A service that already runs is not changed. A fence agent only lists the plugs of its
+    /// No cluster is needed. A service that already runs, or that the cluster of this host manages, is refused.
+    /// A fence agent only lists the plugs of its
     /// device. The command asks for the value of each parameter that is "${secret:NAME}".
     #[command(mut_args(never_asks), mut_args(always_waits))]
     Test {
@@ -82,7 +84,9 @@ pub(crate) fn run(command: &AgentCommand, context: &Context<'_>) -> Result<(), F
                 return plugs::list(agent, &metadata, params, how.dry_run, context);
             };
             let agent = AgentRef::Ocf { provider: provider.to_owned(), kind: kind.to_owned() };
-            trial::run(&agent, &metadata, params.iter().cloned().collect(), how.dry_run, context)
+            let params = params.iter().cloned().collect();
+            managed::TestedService { kind, metadata: &metadata, params: &params }.expect_unmanaged(context)?;
+            trial::run(&agent, &metadata, params, how.dry_run, context)
         }
     }
 }

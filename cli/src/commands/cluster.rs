@@ -25,6 +25,7 @@ use client::{FIRST_START_FILE, Failure};
 use config::Severity;
 use machine::{HostOptions, START_TIMEOUT};
 use membership_io::Authority;
+use resource_agents_io::watchdog::is_virtual_machine;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -88,9 +89,7 @@ pub(crate) enum ClusterCommand {
 
 pub(crate) fn run(command: ClusterCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
-        ClusterCommand::Init { what, out: Some(out), machine } => {
-            make_bundle(Path::new(&what), out, machine.how, context)
-        }
+        ClusterCommand::Init { what, out: Some(out), machine } => make_bundle(Path::new(&what), out, &machine, context),
         ClusterCommand::Init { what, out: None, machine } => create_cluster(&what, &machine, context),
         ClusterCommand::Invite(args) => join::invite(&args, context),
         ClusterCommand::Join(args) => join::join(&args, context),
@@ -134,6 +133,9 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
         let file = ClusterFile::read(given)?;
         let config = file.check(context.output)?;
         client::expect_no_secrets(config)?;
+        if is_virtual_machine() {
+            machine::expect_accepted_pause(config, &node)?;
+        }
         pacemaker::expect_replaceable(Some(config))?;
         pacemaker::adapt_file(&file.text, &node)?
     } else {
@@ -173,12 +175,15 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
     Ok(())
 }
 
-fn make_bundle(file: &Path, out: PathBuf, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
+fn make_bundle(file: &Path, out: PathBuf, host: &HostOptions, context: &Context<'_>) -> Result<(), Failure> {
     let file = ClusterFile::read(file)?;
     let config = file.check(context.output)?;
+    if let Some(node) = host.name().ok().filter(|_| is_virtual_machine()) {
+        machine::expect_accepted_pause(config, &node)?;
+    }
     client::expect_no_secrets(config)?;
     expect_empty_dir(&out)?;
-    if how.dry_run {
+    if host.how.dry_run {
         return context.end_dry_run(&format!("create the keys and files of all nodes in {}", out.display()));
     }
 

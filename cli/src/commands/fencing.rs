@@ -4,6 +4,7 @@
 mod change;
 
 mod disk;
+mod standby;
 mod watchdog;
 
 use super::question::Subject;
@@ -32,10 +33,10 @@ pub(crate) enum FencingCommand {
         #[arg(long)]
         json: bool,
     },
-    /// Fence a node to test its devices, as if the node were lost
+    /// Fence a node to test its devices, after its services have moved away
     ///
-    /// The node loses its power immediately. Its services fail over. The test also calls a device that has reported
-    /// the running node as off, so it may switch off another host. In that case, the node must run no services.
+    /// The node is in standby during the test, because a device that does not work must not cause a failover. The test
+    /// also calls a device that has reported the running node as off, so it may switch off another host.
     Test(FenceArgs),
     /// Fence a node
     ///
@@ -159,23 +160,55 @@ fn fence_node(
     purpose: FencingPurpose,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
-    if how.dry_run {
-        return outage::show_preview(client, &ControlRequest::Fence { node: target.clone(), purpose }, context);
+    let is_test = purpose == FencingPurpose::Test;
+    if how.dry_run || is_test {
+        // A test is refused as any fencing is, and then before it moves services.
+        let request = ControlRequest::Fence {
+            node: target.clone(),
+            purpose: if is_test { FencingPurpose::Fence } else { purpose },
+        };
+        if how.dry_run {
+            return outage::show_preview(client, &request, context);
+        }
+        request_dry_run(client, &request)?;
     }
     if !how.yes {
-        let danger = format!(
-            "{target} will lose its power. Its services are interrupted and fail over.\n\
-             To move them away first: paceline node standby {target}\n"
-        );
-        confirm_node(client, &danger, target, "was not fenced")?;
+        let effect = if is_test {
+            "first move to other nodes.".to_owned()
+        } else {
+            format!("are interrupted and fail over.\nTo move them away first: paceline node standby {target}")
+        };
+        confirm_node(
+            client,
+            &format!("{target} will lose its power. Its services {effect}\n"),
+            target,
+            "was not fenced",
+        )?;
     }
     let before = how.status_before_recovery(client)?;
+    let mut standby = if is_test { standby::Standby::begin(client, target, context)? } else { None };
+    let fenced = request_fencing(client, target, purpose, &mut standby, context);
+    let ended = standby.map_or(Ok(()), |it| it.end(client));
+    fenced.and(ended)?;
+    before.map_or(Ok(()), |before| wait_and_check(client, context, &ExpectedResult::Well, &before))
+}
+
+/// Requests a fencing, and waits for its result.
+fn request_fencing(
+    client: &mut Client,
+    target: &NodeId,
+    purpose: FencingPurpose,
+    standby: &mut Option<standby::Standby>,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
     // Subscribe before the request, so that no event is missed.
     let mut events = context.connect()?;
     events.subscribe(EventQuery::default())?;
     let last_result = |state: FencingState| state.history.into_iter().rfind(|it| it.target == *target);
     let earlier = last_result(FencingState::request(client)?);
     client.request_change(&ControlRequest::Fence { node: target.clone(), purpose })?;
+    // This command may lose its power with the node. Nothing starts there while the request is open.
+    standby.take_if(|it| it.is_own_node && it.end(client).is_ok());
     context.output.note(&format!("fencing {target}"));
     // The connected node may be the target.
     let with_hint = |it: Failure| {
@@ -206,7 +239,7 @@ fn fence_node(
         }
         if event.kind == EventKind::Fenced {
             context.output.line(&event.text);
-            return before.map_or(Ok(()), |before| wait_and_check(client, context, &ExpectedResult::Well, &before));
+            return Ok(());
         }
     }
     let message =

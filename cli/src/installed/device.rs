@@ -43,7 +43,7 @@ pub(super) fn check_devices(
     for some in devices.chunks(MAX_PARALLEL) {
         let answers = thread::scope(|scope| {
             let asked: Vec<_> =
-                some.iter().map(|device| scope.spawn(|| find_faults(device, &installed, depth))).collect();
+                some.iter().map(|device| scope.spawn(|| find_faults(device, config, &installed, depth))).collect();
             asked.into_iter().map(|asked| asked.join().expect("a panic ends the program")).collect::<Vec<_>>()
         });
         for (device, faults) in some.iter().zip(answers) {
@@ -68,7 +68,7 @@ fn parameter_span(table: &dyn TableLike, parameter: &str) -> Option<Range<usize>
     table.get("params")?.as_table_like()?.get_key_value(parameter)?.0.span()
 }
 
-fn find_faults(device: &Device, installed: &[String], depth: AgentCheck) -> Vec<DeviceFault> {
+fn find_faults(device: &Device, config: &Config, installed: &[String], depth: AgentCheck) -> Vec<DeviceFault> {
     let name = &device.agent;
     let directories = fence_directories();
     if !agent::BUILTIN_AGENTS.contains(&name.as_str()) && !installed.contains(name) {
@@ -89,6 +89,14 @@ fn find_faults(device: &Device, installed: &[String], depth: AgentCheck) -> Vec<
     let fault = |severity, message: String| DeviceFault { parameter: None, severity, message, hint: hint.clone() };
     let mut faults = invalid_parameters(device, &metadata, &hint);
     let description = Description::from_metadata(&metadata);
+    let unfences = |it: &Device| it.agent == *name && description.automatic_on.is_some();
+    let lock_out = device.plugs.keys().find_map(|node| config.lock_out_problem(node, &device.name, unfences));
+    faults.extend(
+        lock_out.map(|why| DeviceFault {
+            hint: "see docs/stacks/shared-disk.md".to_owned(),
+            ..fault(Severity::Error, why)
+        }),
+    );
     let Some(node) = device.plugs.keys().next().filter(|_| description.can_validate) else {
         faults.extend(missing_parameters(device, &metadata).map(|message| fault(Severity::Error, message)));
         return faults;

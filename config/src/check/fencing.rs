@@ -31,7 +31,7 @@ impl Check<'_, '_, '_> {
         for node in self.config.levels.keys() {
             let found = self.config.unaccepted_lock_outs(node, Device::only_locks_out);
             for (device, resource) in found.into_iter().filter(|(device, _)| reported.insert(&device.name)) {
-                let (message, hint) = crate::describe_lock_out(node, device, resource);
+                let (message, hint) = crate::fence_effect::describe_lock_out(node, device, resource);
                 self.report.reject_new(
                     self.spots.position(&ConfigPart::Device(device.name.clone())),
                     message,

@@ -15,9 +15,11 @@ const NO_CLUSTER: &str = "this host is in no cluster; to create one: paceline cl
                           cluster join; to try a test cluster: paceline sandbox up";
 
 /// Socket of an installed daemon.
-const DEFAULT_SOCKET: &str = "/run/paceline/control.sock";
+pub(crate) const DEFAULT_SOCKET: &str = "/run/paceline/control.sock";
 /// Environment variable with the path of another socket.
-const SOCKET_VARIABLE: &str = "PACELINE_SOCKET";
+pub(crate) const SOCKET_VARIABLE: &str = "PACELINE_SOCKET";
+/// File that an installed node has.
+pub(crate) const LOCAL_FILE: &str = "/etc/paceline/local.toml";
 
 /// Options that select the daemon.
 #[derive(Clone, Debug, Default, clap::Args)]
@@ -107,7 +109,7 @@ impl DaemonOptions {
         let is_selected = path_variable(DIRECTORY_VARIABLE).is_some();
         let uses_sandbox = if usual.exists() { is_selected } else { sandbox.exists() };
         if !uses_sandbox {
-            let is_new = Path::new("/etc/paceline/local.toml").try_exists().is_ok_and(|exists| !exists);
+            let is_new = Path::new(LOCAL_FILE).try_exists().is_ok_and(|exists| !exists);
             return Client::connect(usual, if is_new { NO_CLUSTER } else { NOT_RUNNING });
         }
         let description = sandbox.description()?;

@@ -10,6 +10,7 @@ mod failure;
 mod find;
 mod follow;
 mod output;
+mod own_cluster;
 mod query;
 pub mod report;
 mod requests;
@@ -20,6 +21,7 @@ pub use failure::{EXIT_CODES, Exit, Failure, expect_no_secrets, set_panic_hook};
 pub use find::DaemonOptions;
 pub use follow::{News, follow_cluster};
 pub use output::{Output, Paint, Style, print_error_text};
+pub use own_cluster::OwnCluster;
 pub use query::{Collected, NodeLog};
 pub use requests::*;
 
@@ -238,6 +240,11 @@ impl Client {
 
     /// Sends a request whose replies are read with [`Client::receive`].
     pub fn send(&mut self, request: &ControlRequest) -> Result<(), Failure> {
+        if let ControlRequest::Plan { text } | ControlRequest::Apply { text, .. } = request
+            && let Some(sandbox) = sandbox::Layout::of_socket(self.socket())
+        {
+            sandbox.expect_no_real_service(text)?;
+        }
         let sent = match &mut self.peer {
             ReplySource::Daemon(connection) => connection.send(request),
             ReplySource::Report(report, answers) => {

@@ -95,6 +95,7 @@ pub(crate) fn preview_file(
     situation: &Situation<'_>,
     file: &ProposedFile,
 ) -> Result<ControlResponse, RefusedChange> {
+    situation.cib.fencing().check_new_risks(&file.config)?;
     // The reply lists all resources that run nowhere.
     let stopped = last.into_iter().flat_map(|it| &it.schedule.intended).map(ToString::to_string);
     let widen = |scope: Scope| situation.cib.touched_by(&file.config, scope.into_iter().chain(stopped).collect());

@@ -290,9 +290,19 @@ fn summarize_roll_out(
 /// Returns the instruction that ends the maintenance mode of a node.
 pub(crate) fn end_maintenance(cib: &Cib, node: &NodeId) -> String {
     match cib.definitions.properties.maintenance_mode {
-        true => "paceline property set maintenance-mode=false".to_owned(),
+        true => end_cluster_maintenance(cib),
         false => format!("paceline node online {node}"),
     }
+}
+
+/// Returns the command that ends the maintenance mode of the cluster. Release 0.1.0 has also disabled `startup-fencing`
+/// for a migration from Pacemaker, which ends with this command.
+fn end_cluster_maintenance(cib: &Cib) -> String {
+    let is_on = cib.config.properties.startup_fencing;
+    format!(
+        "paceline property {}",
+        if is_on { "set maintenance-mode=false" } else { "unset maintenance-mode startup-fencing" }
+    )
 }
 
 fn open_fencing(cib: &Cib, context: &SummaryContext) -> Vec<FencingSummary> {
@@ -361,7 +371,7 @@ pub(super) fn describe_override(cib: &Cib, active: &ActiveOverride) -> OverrideS
         }
         ActiveOverride::Maintenance => (
             "the cluster is in maintenance mode: it starts, stops and monitors nothing".to_owned(),
-            "paceline property set maintenance-mode=false".to_owned(),
+            end_cluster_maintenance(cib),
         ),
     };
     OverrideSummary { what, undo }

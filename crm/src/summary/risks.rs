@@ -9,10 +9,9 @@ use api::problem::ProblemKind;
 use api::risk::Risk;
 use api::summary::OverrideSummary;
 use cib::{Activity, Cib, History, NodeState, NodeStatus};
-use config::{Device, NodeId, OnFail, OperationName, ResourceId, format_duration};
+use config::{NodeId, OnFail, OperationName, ResourceId, format_duration};
 use membership::Quorum;
 use resource_agents::Outcome;
-use resource_agents::metadata::parse_bool;
 use std::collections::BTreeSet;
 
 /// Returns all risks of the cluster. `own` are those of this host, which the CIB may not have yet.
@@ -323,21 +322,16 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             risks.push(Risk::new(ProblemKind::Fencing, guest, text));
         }
     }
-    let is_accepted = |it: &&Device| it.parameter(&["accept_pause_risk"]).and_then(parse_bool) == Some(true);
-    for device in cib.config.devices.values().filter(|it| it.enabled && !is_accepted(it)) {
-        let nodes = join_names(device.plugs.keys().filter(|node| cib.fencing().trusts_virtual_watchdog(node, device)));
-        if !nodes.is_empty() {
-            let text =
-                format!("a watchdog cannot fence a paused virtual machine, so services of {nodes} can run twice");
-            let advice = format!(
-                "Fence through the hypervisor first, with fence_virsh, fence_pve, fence_vmware_rest, fence_aws, fence_azure_arm or \
-                 fence_gce (docs/fencing/virtual-machines.md). To accept this risk, set accept_pause_risk = true in \
-                 `params` of [fencing.{}]",
-                device.name
-            );
-            risks
-                .push(Risk::new(ProblemKind::Fencing, format!("pause with {}", device.name), text).with_advice(advice));
-        }
+    for (node, device) in cib.config.levels.keys().filter_map(|node| Some((node, cib.fencing().pause_risk(node)?))) {
+        let (why, advice) = config::describe_pause_risk(node, device);
+        let risk =
+            Risk::new(ProblemKind::Fencing, format!("pause of {node}"), format!("no service starts on {node}. {why}"));
+        risks.push(risk.with_advice(format!("To use it, {advice}")));
+    }
+    if !cib.config.properties.startup_fencing {
+        let text = "`startup-fencing` is off: services of a node that is missing at a cold start may run twice";
+        let risk = Risk::new(ProblemKind::Fencing, "startup-fencing", text);
+        risks.push(risk.with_remedy("When all nodes have joined", "paceline property unset startup-fencing"));
     }
     for report in cib.fencing().wrong_reports() {
         let (devices, node) = (report.device_names(), &report.target);

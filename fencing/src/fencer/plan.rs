@@ -34,7 +34,12 @@ impl AttemptPlan {
     ) -> AttemptPlan {
         let whole = |device: &Device| match action {
             FencingAction::Off => !can_switch_off(descriptions, device),
-            FencingAction::Reboot => reboot_method(descriptions, device) == RebootMethod::Whole,
+            FencingAction::Reboot => match reboot_method(descriptions, device) {
+                _ if device.only_isolates() => false,
+                // The `off` of an unknown agent may only isolate the node. Its own `reboot` knows when `on` is safe.
+                RebootMethod::Halves => !device.cuts_power(),
+                method => method == RebootMethod::Whole,
+            },
         };
         // Of several devices, none may use `reboot`, which would restore power while others still switch off. Agents
         // without `on` (messages on a disk) are excepted if one device is enough, so that the node does not stay off.
@@ -48,7 +53,10 @@ impl AttemptPlan {
         let rebooting: BTreeSet<DeviceId> =
             devices.iter().filter(|device| for_itself(device)).map(|device| device.name.clone()).collect();
         let comes_back = |device: &&Device| {
-            action == FencingAction::Reboot && !rebooting.contains(&device.name) && restores_power(descriptions, device)
+            action == FencingAction::Reboot
+                && !rebooting.contains(&device.name)
+                && restores_power(descriptions, device)
+                && !device.only_isolates()
         };
         let then_on: Vec<DeviceId> = devices.iter().filter(comes_back).map(|device| device.name.clone()).collect();
         let stays_off = rebooting.is_empty() && then_on.is_empty();

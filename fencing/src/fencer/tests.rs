@@ -513,10 +513,24 @@ fn an_agent_without_reboot_is_asked_for_off() {
 }
 
 #[test]
-fn an_agent_with_off_and_on_confirms_a_reboot_by_off() {
-    let mut scenario = Scenario::with("a", FILE, TELLING);
-    assert_eq!(scenario.request(1, "c", FencingAction::Reboot), ["start 1 fence_chassis off c c"]);
-    assert_eq!(scenario.exits(1, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok +bmc"]);
+fn a_reboot_is_split_only_if_off_is_known_to_cut_the_power() {
+    for (agent, params, call, then_on) in [
+        ("fence_virsh", "", "off", " +bmc"),
+        ("fence_azure_arm", "network_fencing = false", "off", " +bmc"),
+        ("fence_azure_arm", "network-fencing = true", "off", ""),
+        ("fence_aws_vpc_net", "", "off", ""),
+        ("fence_brocade", "", "off", ""),
+        ("fence_unknown", "", "reboot", ""),
+    ] {
+        let file = FILE.replacen("\"fence_chassis\"", &format!("\"{agent}\"\nparams = {{ {params} }}"), 1);
+        let mut scenario = Scenario::with("a", &file, TELLING);
+        assert_eq!(scenario.request(1, "c", FencingAction::Reboot), [format!("start 1 {agent} {call} c c")]);
+        assert_eq!(scenario.exits(1, 0), [format!("attempt 0 of 1 by a with [\"bmc\"]: ok{then_on}")], "{agent}");
+    }
+    let mut scenario = Scenario::with("a", &RACK.replace("fence_left", "fence_aws_vpc_net"), TELLING);
+    scenario.request(1, "c", FencingAction::Reboot);
+    scenario.exits(1, 0);
+    assert_eq!(scenario.exits(2, 0), ["attempt 0 of 1 by a with [\"left\", \"right\"]: ok +right"]);
 }
 
 #[test]

@@ -19,6 +19,9 @@ pub enum JoinRequest {
         key: String,
         /// `true` if Corosync still uses the port on this host, so that the path to it cannot be checked.
         has_corosync: bool,
+        /// `true` if this host is a virtual machine.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_virtual: bool,
     },
     /// The host becomes the arbiter.
     Arbiter {

@@ -2,7 +2,7 @@
 
 mod host;
 
-pub use host::{Description, SOFTDOG_IDENTITY, WatchdogHost, is_virtual_machine};
+pub use host::{Description, SOFTDOG_IDENTITY, WatchdogHost, is_virtual_machine, simulate_devices};
 
 use nix::errno::Errno;
 use std::ffi::c_int;
@@ -88,8 +88,7 @@ impl Device {
         let descriptor = self.file.as_raw_fd();
         let seconds = c_int::try_from(wanted.as_secs()).map_err(|_| "its timeout is too long".to_owned())?;
         let set = kernel::send_ioctl(descriptor, kernel::set_timeout, seconds);
-        let is_file = self.file.metadata().is_ok_and(|known| known.is_file());
-        if set == Err(Errno::ENOTTY) && is_file {
+        if set == Err(Errno::ENOTTY) && host::is_simulated() {
             // A plain file simulates a device in tests. It has no timeout to set.
             return Ok(());
         }

@@ -61,15 +61,19 @@ pub fn wrong_wiring() -> Result<(), String> {
         wait_for_gamma(sandbox)?;
         expect(sandbox, "paceline health", 1, error)?;
 
-        expect(sandbox, "paceline fencing test gamma --dry-run", 1, "could start its services twice")?;
-        expect(sandbox, "paceline node standby gamma --wait && paceline fencing test gamma --yes", 0, "confirmed off")?;
-        expect(sandbox, "paceline node online gamma", 0, "")?;
+        expect(sandbox, "paceline fencing test gamma --yes", 0, "confirmed off")?;
         wait_for_gamma(sandbox)?;
         expect(sandbox, "paceline health", 0, "OK")?;
 
-        let dog = "\n[fencing.dog]\nagent = \"watchdog\"\nnodes = [\"beta\"]\nparams = { device = \"/dev/none\" }\n";
+        let dog = "\n[fencing.dog]\nagent = \"watchdog\"\nnodes = [\"beta\"]\nparams = { device = \"/dev/none\", accept_pause_risk = true }\n";
         let file = format!("{file}{dog}[resources.new]\nrun = \"sleep 1d\"\nprefer = {{ beta = 100 }}\n");
         apply_by_api(sandbox, &file, false, "beta has no watchdog /dev/none")?;
+        apply_by_api(
+            sandbox,
+            &file.replace("/dev/none", &sandbox.node_file("beta", "first-start.toml").to_string_lossy()),
+            false,
+            "it is a plain file",
+        )?;
         apply_by_api(sandbox, &file, true, "\"changed\":true")?;
         expect(sandbox, "paceline wait; paceline status", 0, "new started alpha")?;
         wait_for(sandbox, "no service starts on beta: the watchdog /dev/none is not usable: it does not exist")?;
@@ -77,8 +81,31 @@ pub fn wrong_wiring() -> Result<(), String> {
     })
 }
 
+/// `fencing test` empties the node first, so that a device without an effect and a daemon that hangs start nothing twice.
+fn first_test() -> Result<(), String> {
+    with(&service("web", "prefer = { gamma = 100 }\nstickiness = 0"), |sandbox| {
+        expect(sandbox, "paceline resource unmanage web && paceline fencing test gamma --yes", 1, "cannot move away")?;
+        expect(sandbox, "paceline resource manage web --wait && paceline health", 0, "OK")?;
+
+        // The command loses its daemon with the node.
+        expect(sandbox, "paceline --socket box/gamma/control.sock fencing test gamma --yes; true", 0, "fencing gamma")?;
+        sandbox.wait_for_event("alpha", 0, &["gamma is confirmed off"])?;
+        wait_for_gamma(sandbox)?;
+        expect(sandbox, "paceline wait; paceline status", 0, "web started gamma")?;
+
+        let daemon = sandbox.daemon_pid("gamma")?;
+        let hangs =
+            WRAP_AGENT.replace("then exit 0; fi", &format!("then has action=off && kill -STOP {daemon}; exit 0; fi"));
+        expect(sandbox, &hangs, 0, "")?;
+        expect(sandbox, "touch idle; paceline fencing test gamma --yes && paceline wait", 0, "confirmed off")?;
+        expect(sandbox, &format!("kill -CONT {daemon}; paceline status | grep standby"), 1, "")?;
+        sandbox.check_single_instances()
+    })
+}
+
 /// `fencing fence` continues to wait if a device confirms, but the node stays connected.
 pub fn false_confirmation() -> Result<(), String> {
+    first_test()?;
     with("", |sandbox| {
         expect(sandbox, WRAP_AGENT, 0, "")?;
         expect(
@@ -91,8 +118,41 @@ pub fn false_confirmation() -> Result<(), String> {
     })
 }
 
+/// A sandbox and `agent test` start no service of the cluster. A link hides that this cluster is a sandbox itself.
+fn trials() -> Result<(), String> {
+    const AGENT: &str = r#"mkdir -p ocf/resource.d/test && cat >ocf/resource.d/test/db <<'END' && chmod +x ocf/resource.d/test/db
+#!/bin/sh
+case $1 in
+meta-data) echo '<resource-agent name="db"><parameters><parameter name="data" unique="1"/><parameter name="log"/></parameters></resource-agent>';;
+start) touch "$OCF_RESKEY_data";;
+stop) rm -f "$OCF_RESKEY_data";;
+*) [ -e "$OCF_RESKEY_data" ] || exit 7;;
+esac
+END"#;
+    let rest = "[resources.db]\nagent = \"ocf:test:db\"\nparams.data = \"/none/db\"\ntarget-role = \"stopped\"\n\
+                [resources.billing]\nrun = \"sleep 1d\"\n";
+    with(rest, |sandbox| {
+        let run = |line: &str, code, words| {
+            let setting = "export OCF_ROOT=$PWD/ocf PACELINE_SOCKET=$PWD/real.sock PACELINE_SANDBOX=$PWD/second";
+            expect(sandbox, &format!("{setting}; {line}"), code, words)
+        };
+        expect(sandbox, &format!("ln box/alpha/control.sock real.sock && {AGENT}"), 0, "")?;
+        run("paceline agent test ocf:test:db data=/none/db/ log=other", 1, "the service of the resource db")?;
+        run("paceline agent test ocf:test:db data=$PWD/other", 0, "a second stop succeeds")?;
+        run("paceline config show >real.toml; paceline sandbox up real.toml --dry-run", 1, "would really start")?;
+        let create = "paceline --node alpha resource create other 'run=sleep 1d'";
+        let second = format!("paceline sandbox up && {{ {create}; status=$?; paceline sandbox down; exit $status; }}");
+        run(&second, 1, "would really start other")?;
+        run(&second.replace("1d", "2d"), 0, "active as configuration")?;
+        // The daemon is stopped.
+        run("rm real.sock; paceline agent test ocf:test:db data=$PWD/other", 1, "does not list the services")?;
+        run(&second.replace("1d", "2d"), 1, "would really start other")
+    })
+}
+
 /// Commands switch a node off only after a question, and never because of its keys.
 pub fn commands() -> Result<(), String> {
+    trials()?;
     let ticket = "[[ticket]]\nticket = \"site\"\nresource = \"web\"\nloss-policy = \"fence\"\n";
     with(&(service("web", "prefer = { beta = 100 }") + ticket), |sandbox| {
         expect(sandbox, "paceline ticket grant site --yes --wait && paceline ticket revoke site", 2, "fence beta")?;
@@ -111,11 +171,7 @@ pub fn commands() -> Result<(), String> {
         expect(sandbox, "paceline node online beta", 2, "fence beta")?;
         expect(sandbox, "paceline node online beta --yes", 0, "")?;
 
-        // An empty file is a mock of a watchdog that never resets its host.
-        let test = "paceline fencing watchdog test dog --timeout 1";
-        expect(sandbox, &format!("touch dog; {test}"), 2, "will reset this host")?;
-        expect(sandbox, &format!("{test} --yes"), 1, "has not reset this host within 2 s")?;
-        expect(sandbox, "cat dog", 0, ".V")?;
+        expect(sandbox, "touch dog; paceline fencing watchdog test dog --yes", 1, "it is a plain file")?;
         expect(sandbox, "paceline fencing watchdog list", 0, "watchdog")
     })
 }
@@ -129,7 +185,7 @@ pub fn remote_node() -> Result<(), String> {
         expect(sandbox, "cp own/* box/web1/keys", 0, "")?;
         sandbox.wait_for_status("alpha", "right keys", |status| !status.to_string().contains("could not join"))?;
 
-        let dog = "\n[fencing.dog]\nagent = \"watchdog\"\nnodes = [\"web1\"]\nparams = { device = \"/dev/none\" }\n";
+        let dog = "\n[fencing.dog]\nagent = \"watchdog\"\nnodes = [\"web1\"]\nparams = { device = \"/dev/none\", accept_pause_risk = true }\n";
         let file = sandbox.paceline("alpha", &["config", "show"])? + dog;
         apply_by_api(sandbox, &file, false, "web1 has no watchdog /dev/none")?;
         apply_by_api(sandbox, &file.replace("/dev/none", "/dev/null"), false, "\"changed\":true")?;

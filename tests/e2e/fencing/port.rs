@@ -36,6 +36,7 @@ sys.exit(fence_action(None, options, switch, status, None))
 /// The resource `disk` writes through the port, so it cannot start while the port is closed.
 const CLUSTER: &str = r#"[fencing.ports]
 agent = "fence_port"
+accept-lock-out-only = true
 nodes = ["alpha", "beta", "gamma"]
 
 [properties]

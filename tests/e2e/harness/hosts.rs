@@ -362,8 +362,9 @@ impl Hosts {
             let node = home.file_name().unwrap_or_default().display();
             let local = format!(
                 "node = \"{node}\"\nstate-directory = \"state\"\ncontrol-socket = \"control.sock\"\n\
-                 fence-agent-directories = [{:?}]\n",
-                self.directory.join("agents").display().to_string()
+                 fence-agent-directories = [{:?}]\n{}",
+                self.directory.join("agents").display().to_string(),
+                if cluster_rest.contains(".dog") { "simulated-watchdog = true\n" } else { "" }
             );
             fs::write(home.join("local.toml"), local).map_err(|e| e.to_string())?;
         }

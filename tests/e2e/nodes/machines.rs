@@ -37,8 +37,8 @@ run = "/usr/local/bin/holder"
 "#;
 
 const WATCHDOGS: &str = r#"[fencing]
-card = { agent = "watchdog", nodes = ["alpha", "beta"] }
-soft = { agent = "watchdog", nodes = ["gamma"], params = { device = "softdog" } }
+card = { agent = "watchdog", nodes = ["alpha", "beta"], params = { accept_pause_risk = true } }
+soft = { agent = "watchdog", nodes = ["gamma"], params = { device = "softdog", accept_pause_risk = true } }
 "#;
 
 const POWER_SWITCH: &str = r#"[fencing.strip]
@@ -213,8 +213,8 @@ impl Scenario {
             refused.as_ref().is_err_and(|text| text.contains("softdog")),
             format!("the watchdog of q35: {refused:?}"),
         )?;
-        let status = self.shell("alpha", "paceline status; true")?;
-        ensure(status.contains("virtual machine") && status.contains("fence_"), format!("no risk:\n{status}"))?;
+        let refused = self.apply(&WATCHDOGS.replace("risk = true", "risk = false"), "");
+        ensure(refused.as_ref().is_err_and(|it| it.contains("virtual machine")), format!("no refusal: {refused:?}"))?;
         self.ran_once()
     }
 

@@ -34,7 +34,7 @@ pub(crate) fn site_tables(hosts: &[usize]) -> String {
     let two_node = hosts.iter().filter(|host| **host < MACHINES.len()).count() == 2;
     format!(
         "[cluster]\nname = \"world\"\ntoken = \"3s\"\n[quorum]\ntwo-node = {two_node}\n{nodes}\
-         [fencing.power]\nagent = \"fence_world\"\nnodes = {names:?}\n"
+         [fencing.power]\nagent = \"fence_dummy\"\naccept-lock-out-only = true\nnodes = {names:?}\n"
     )
 }
 

@@ -12,6 +12,7 @@ use certificates::{Role, SigningOrder};
 use client::{Client, Failure, REPLY_TIMEOUT, wall_ms};
 use config::{Config, NodeId, parse_duration};
 use membership_io::{Invitation, InvitationText, JoinReply, JoinRequest, KeyFiles, PrivateKey};
+use resource_agents_io::watchdog::is_virtual_machine;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -150,7 +151,9 @@ fn admit_host(
     context: &Context<'_>,
 ) -> Result<JoinReply, String> {
     let (node, address, key, has_corosync) = match (request, args.arbiter) {
-        (JoinRequest::Node { node, address, key, has_corosync }, false) => (node.clone(), *address, key, has_corosync),
+        (JoinRequest::Node { node, address, key, has_corosync, .. }, false) => {
+            (node.clone(), *address, key, has_corosync)
+        }
         (JoinRequest::Arbiter { .. }, true) => return arbiter::create_reply(context).map_err(|it| it.to_string()),
         (_, true) => return Err("the invitation is for an arbiter: use paceline-arbiter join".to_owned()),
         (_, false) => return Err("the invitation is for a node: use paceline cluster invite --arbiter".to_owned()),
@@ -173,9 +176,13 @@ fn admit_host(
         let certificate = authority
             .sign(&SigningOrder { node: node.clone(), role, key: key.clone(), serial, validity })
             .map_err(|error| Failure::refused("cannot create the certificate").because(error))?;
-        let mut file = text;
-        if !config.nodes.contains_key(&node) {
-            file = with_node(&file, &node, address, is_remote)?;
+        let is_new = !config.nodes.contains_key(&node);
+        let file = if is_new { with_node(&text, &node, address, is_remote)? } else { text };
+        if let (JoinRequest::Node { is_virtual: true, .. }, Some(next)) = (request, config::parse_stored(&file).config)
+        {
+            machine::expect_accepted_pause(&next, &node)?;
+        }
+        if is_new {
             if is_remote && !open.contains(&Some(&node)) && has_plug(&file, &node) {
                 let why = "its name would be its plug at a fence device, so the invitation must name it";
                 return Err(Failure::refused(format!("{why}: paceline cluster invite --remote {node}")));
@@ -331,7 +338,13 @@ pub(super) fn join(args: &Join, context: &Context<'_>) -> Result<(), Failure> {
     }
     context.output.note(&format!("joining as {node} with the address {address}"));
     let key = PrivateKey::generate().map_err(|error| Failure::refused("cannot create the key").because(error))?;
-    let request = JoinRequest::Node { node: node.clone(), address, key: key.public_pem(), has_corosync };
+    let request = JoinRequest::Node {
+        node: node.clone(),
+        address,
+        key: key.public_pem(),
+        has_corosync,
+        is_virtual: is_virtual_machine(),
+    };
     let answer = ticket.join(&request).map_err(|error| {
         Failure::refused("this host did not join").because(error).hint(
             "check that `paceline cluster invite` still runs on the other host, and that its firewall allows \

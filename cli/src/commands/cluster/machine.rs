@@ -8,7 +8,7 @@ use crate::commands::run_options::{RunOptions, wait_for_node};
 use crate::commands::{Context, doctor};
 use api::FoundingMark;
 use client::{Client, Failure};
-use config::NodeId;
+use config::{Config, NodeId};
 use membership_io::{KeyFiles, durable};
 use std::net::{IpAddr, UdpSocket};
 use std::path::{Path, PathBuf};
@@ -163,6 +163,12 @@ impl HostOptions {
     pub(super) fn wait(&self, context: &Context<'_>) -> Result<(), Failure> {
         if self.how.wait { wait_for_node(&mut context.connect()?, None, context) } else { Ok(()) }
     }
+}
+
+/// Refuses a watchdog or SBD for a node that is a virtual machine, unless the cluster file accepts the risk.
+pub(super) fn expect_accepted_pause(config: &Config, node: &NodeId) -> Result<(), Failure> {
+    let risk = config.unaccepted_watchdog(node).map(|device| config::describe_pause_risk(node, device));
+    risk.map_or(Ok(()), |(why, remedy)| Err(Failure::refused(format!("{why}; {remedy}"))))
 }
 
 /// Connects to a daemon that was just started.

@@ -28,7 +28,7 @@ fn run(program: &str, words: &[&str]) -> Result<String, Failure> {
 }
 
 /// Adapts a converted cluster file for the time in which only some hosts have replaced Pacemaker. Services are
-/// unmanaged. The other hosts are not fenced, and get their votes when they join. Nodes without an address get those
+/// unmanaged, so the other hosts are not fenced. They get their votes when they join. Nodes without an address get those
 /// that Corosync uses.
 pub(super) fn adapt_file(text: &str, own: &NodeId) -> Result<String, Failure> {
     adapt(text, own, &read_addresses(&run("corosync-cmapctl", &[])?))
@@ -57,7 +57,6 @@ fn adapt(text: &str, own: &NodeId, addresses: &BTreeMap<String, Vec<String>>) ->
     }
     let properties = document.entry("properties").or_insert_with(|| Item::Table(Table::new()));
     properties["maintenance-mode"] = value(true);
-    properties["startup-fencing"] = value(false);
     Ok(document.to_string())
 }
 
@@ -206,9 +205,6 @@ mod tests {
             (addresses("n1"), addresses("n2")),
             ("10.0.0.1 10.1.0.1".to_owned(), "10.9.0.2 10.9.1.2".to_owned())
         );
-        assert!(
-            adapted.contains("maintenance-mode = true") && adapted.contains("startup-fencing = false"),
-            "{adapted}"
-        );
+        assert!(config.properties.maintenance_mode && config.properties.startup_fencing, "{adapted}");
     }
 }

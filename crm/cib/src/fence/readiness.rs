@@ -2,8 +2,9 @@
 //! checks, attempts and wrong reports.
 
 use crate::{ChangeNews, Cib, Fencing, FencingMut, FencingStatus, Generation, NodeState, ViewContext};
-use api::{DeviceAnswer, DeviceReadiness, Readiness, WatchdogCheck};
-use config::{Config, Confirm, Device, DeviceId, Level, NodeId};
+use api::control::Refusal;
+use api::{DeviceAnswer, DeviceReadiness, Readiness, RefusedChange, WatchdogCheck};
+use config::{Config, Confirm, Device, DeviceId, Level, NodeId, describe_pause_risk};
 use fencing::{DeviceCheck, FencingAttempt, sbd, watchdog};
 use membership::Incarnation;
 use std::collections::BTreeSet;
@@ -84,13 +85,13 @@ impl<'c> Fencing<'c> {
             let why = self.status.failed_call(node, device)?.result.as_ref().err()?;
             Some(format!("{why}; after the repair: paceline fencing test {node}"))
         };
-        self.barred_because(node, device).or_else(|| self.watchdog_problem(node, device)).or_else(untested).or_else(
-            || {
-                let answers = || self.device_answers(node, device);
-                let first = answers().next().filter(|_| answers().all(|it| it.check.result.is_err()))?;
-                first.check.result.clone().err()
-            },
-        )
+        let unsafe_use =
+            || self.watchdog_problem(node, device).or_else(|| self.lock_out_problem(self.cluster.config, node, device));
+        self.barred_because(node, device).or_else(unsafe_use).or_else(untested).or_else(|| {
+            let answers = || self.device_answers(node, device);
+            let first = answers().next().filter(|_| answers().all(|it| it.check.result.is_err()))?;
+            first.check.result.clone().err()
+        })
     }
 
     /// Returns the last check of its watchdog that an online node has reported.
@@ -98,18 +99,37 @@ impl<'c> Fencing<'c> {
         self.cluster.nodes.online_incarnation(node).and(self.cluster.nodes.get(node)?.watchdog.as_ref())
     }
 
-    /// Returns `true` if this device would confirm a paused virtual machine as off: it relies on the watchdog inside,
-    /// and no device outside must confirm before it, or in the same level.
-    pub fn trusts_virtual_watchdog(self, node: &NodeId, device: &Device) -> bool {
-        let config = self.cluster.config;
-        // These agents switch nothing off.
-        let is_passive = |it: &Device| it.agent == "fence_kdump" || it.agent.starts_with("fence_heuristics_");
-        let is_outside = |it: &Device| it.enabled && !it.needs_watchdog() && !is_passive(it);
-        let has_outside = |level: &Level| level.devices.iter().filter_map(|it| config.devices.get(it)).any(is_outside);
-        let has_device = |level: &Level| device.needs_watchdog() && level.devices.contains(&device.name);
-        let first = config.levels.get(node).into_iter().flatten().find(|it| has_outside(it) || has_device(it));
-        first.is_some_and(|it| has_device(it) && (it.confirm == Confirm::Any || !has_outside(it)))
-            && self.watchdog_check(node).is_some_and(|it| it.is_virtual)
+    fn lock_out_problem(self, config: &Config, node: &NodeId, device: &DeviceId) -> Option<String> {
+        config.lock_out_problem(node, device, |it| self.status.agents.get(&it.agent).is_some_and(Option::is_some))
+    }
+
+    /// Returns `true` if an online node has reported that it is a virtual machine.
+    #[must_use]
+    pub fn is_virtual(self, node: &NodeId) -> bool {
+        self.watchdog_check(node).is_some_and(|it| it.is_virtual)
+    }
+
+    /// Returns the watchdog or SBD device that would confirm this virtual machine as off while it is paused, unless the
+    /// cluster file accepts that.
+    #[must_use]
+    pub fn pause_risk(self, node: &NodeId) -> Option<&'c Device> {
+        self.is_virtual(node).then(|| self.cluster.config.unaccepted_watchdog(node))?
+    }
+
+    /// Refuses a cluster file with a new risk of fencing that it does not accept, and that only the hosts can show.
+    pub fn check_new_risks(self, config: &Config) -> Result<(), RefusedChange> {
+        let refuse = |why: String, hint: Option<&str>| {
+            Err(RefusedChange::new(Refusal::Invalid, format!("nothing was changed: {why}"), hint))
+        };
+        for node in config.levels.keys().filter(|node| self.is_virtual(node) && self.pause_risk(node).is_none()) {
+            if let Some((why, hint)) = config.unaccepted_watchdog(node).map(|it| describe_pause_risk(node, it)) {
+                return refuse(why, Some(&hint));
+            }
+        }
+        let pairs = config.devices.values().flat_map(|it| it.plugs.keys().map(|node| (node, &it.name)));
+        let mut new = pairs.filter(|(node, device)| self.lock_out_problem(self.cluster.config, node, device).is_none());
+        new.find_map(|(node, device)| self.lock_out_problem(config, node, device))
+            .map_or(Ok(()), |why| refuse(why, None))
     }
 
     /// Returns the first level with a device that has failed to fence the running node.
@@ -176,10 +196,13 @@ impl<'c> Fencing<'c> {
         reported.or_else(|| Some(format!("the watchdog of {node} {why}{hint}")))
     }
 
-    /// Returns `true` if an online node must arm a watchdog, and has not. Nothing may start there.
+    /// Returns `true` if an online node must arm a watchdog, and has none that counts. Nothing may start there.
     pub fn lacks_watchdog(self, node: &NodeId) -> bool {
         let armed_by = self.status.armed.get(node).map(|(incarnation, _)| *incarnation);
-        self.cluster.nodes.online_incarnation(node).is_some_and(|incarnation| armed_by != Some(incarnation))
+        self.cluster
+            .nodes
+            .online_incarnation(node)
+            .is_some_and(|it| armed_by != Some(it) || self.pause_risk(node).is_some())
             && watchdog::watchdog_of(self.cluster.config, node).is_some()
             && !self.cluster.is_in_maintenance(node)
     }

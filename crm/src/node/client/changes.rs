@@ -172,6 +172,7 @@ pub(crate) fn apply(
         Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
     };
     member.cib().check_new_config(&config)?;
+    member.cib().fencing().check_new_risks(&config)?;
     let author = member.author(now, client);
     if let Some(view) = member.view().filter(|_| opponent.is_some()).map(|view| view.ring.number) {
         member.moved = true;

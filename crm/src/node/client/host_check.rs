@@ -33,7 +33,12 @@ pub(crate) fn request(
     let cib = member.cib();
     let online = config.nodes.keys().filter(|node| cib.online_incarnation(node).is_some()).cloned().collect();
     let validated = (validate && needs_validation(&config, &cib.config)).then(|| text.to_owned());
-    let needs = HostNeeds { online, validated, ..HostNeeds::added_by(&config, &cib.config) };
+    let mut needs = HostNeeds { online, validated, ..HostNeeds::added_by(&config, &cib.config) };
+    // The member that reads the metadata of a device does not have the file, so it learns here if a lock-out is enough.
+    for (device, node) in &mut needs.devices {
+        device.accepts_lock_out_only =
+            config.lock_out_problem(node, &device.name, |it| it.agent == device.agent).is_none();
+    }
     // Masked passwords would count as failed logins, and the file is refused for them anyway.
     let is_needless =
         needs.devices.is_empty() && needs.watchdogs.is_empty() && needs.validated.is_none() || config::is_masked(text);

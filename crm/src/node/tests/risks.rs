@@ -296,7 +296,7 @@ fn with_watchdog_check(devices: &str, check: &WatchdogCheck) -> Vec<String> {
 const DOG: &str = "[fencing.dog]\nagent = \"watchdog\"\nnodes = \"all\"\n";
 
 #[test]
-fn a_virtual_machine_is_a_risk_if_its_watchdog_confirms_before_a_device_outside() {
+fn a_virtual_machine_is_a_risk_if_its_watchdog_confirms_without_a_device_outside() {
     let device = |agent: &str| format!("[fencing.outside]\nagent = \"{agent}\"\nnodes = [\"beta\"]\n");
     let level = |confirm: &str| {
         let level = format!(
@@ -308,7 +308,7 @@ fn a_virtual_machine_is_a_risk_if_its_watchdog_confirms_before_a_device_outside(
     for (devices, expected) in [
         (DOG.to_owned(), "beta, far"),
         (sbd.to_owned(), "beta"),
-        (device("fence_virsh") + DOG, "far"),
+        (device("fence_virsh") + DOG, "beta, far"),
         (DOG.to_owned() + &device("fence_virsh"), "beta, far"),
         (device("fence_virsh") + "enabled = false\n" + DOG, "beta, far"),
         (device("fence_kdump") + DOG, "beta, far"),
@@ -318,10 +318,65 @@ fn a_virtual_machine_is_a_risk_if_its_watchdog_confirms_before_a_device_outside(
         (format!("{DOG}params = {{ accept_pause_risk = true }}\n"), ""),
     ] {
         let risks = with_watchdog_check(&devices, &WatchdogCheck { is_virtual: true, problem: None });
-        let nodes = risks.iter().filter_map(|it| it.split_once("services of ")?.1.split_once(" can run twice"));
-        assert_eq!(String::from_iter(nodes.map(|it| it.0)), expected, "{devices}");
+        let nodes = risks.iter().filter_map(|it| it.strip_prefix("no service starts on ")?.split_once('.'));
+        assert_eq!(api::join_names(nodes.map(|it| it.0)), expected, "{devices}");
     }
     assert_eq!(with_watchdog_check(DOG, &WatchdogCheck::default()), [""; 0]);
+}
+
+/// Returns a cluster without watchdogs, or with these, whose nodes have armed them. Only beta is a virtual machine.
+fn with_virtual_beta(rest: &str) -> Cluster {
+    let mut cluster = Cluster::started(THREE, rest);
+    cluster.step(&node("beta"), Input::WatchdogChecked(Some(WatchdogCheck { is_virtual: true, problem: None })));
+    for name in THREE {
+        cluster.step(&node(name), Input::Watchdog { armed: Some(Duration::from_secs(5)) });
+    }
+    cluster.pass(Duration::from_secs(5));
+    cluster
+}
+
+const ACCEPTED: &str = "params = { accept_pause_risk = true }\n";
+
+#[test]
+fn a_watchdog_for_a_virtual_machine_is_refused_until_the_file_accepts_the_risk() {
+    let mut cluster = with_virtual_beta("");
+    let text = file(THREE, DOG);
+    for request in [ControlRequest::Plan { text: text.clone() }, ControlRequest::apply(text.clone(), None)] {
+        let reply = cluster.ask("alpha", request);
+        assert!(format!("{reply:?}").contains("nothing was changed: beta is a virtual machine"), "{reply:?}");
+    }
+    for text in [text.replace("\"all\"", "[\"alpha\"]"), text + ACCEPTED] {
+        let reply = cluster.ask("alpha", ControlRequest::apply(text, None));
+        assert!(format!("{reply:?}").starts_with("Done"), "{reply:?}");
+    }
+}
+
+#[test]
+fn nothing_starts_on_a_virtual_machine_that_joins_with_a_watchdog() {
+    for (params, is_used) in [("", false), (ACCEPTED, true)] {
+        let mut cluster = with_virtual_beta(&format!("{}prefer = {{ beta = 100 }}\n{DOG}{params}", service("web")));
+        cluster.settle();
+        assert_eq!(cluster.place("web").map(|it| it == "beta"), Some(is_used), "{}", cluster.last_events(40));
+    }
+}
+
+#[test]
+fn disabled_startup_fencing_is_a_risk_and_ends_with_maintenance_mode() {
+    let mut cluster = Cluster::started(THREE, "[properties]\nmaintenance-mode = true\nstartup-fencing = false\n");
+    assert!(shown(&mut cluster, "alpha", ProblemKind::Fencing).concat().contains("`startup-fencing` is off"));
+    assert_eq!(cluster.summary("alpha").overrides[0].undo, "paceline property unset maintenance-mode startup-fencing");
+}
+
+#[test]
+fn maintenance_mode_keeps_unseen_nodes_from_being_fenced() {
+    let mut cluster = Cluster::new(THREE, &file(THREE, &(service("web") + "[properties]\nmaintenance-mode = true\n")));
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.pass(Duration::from_secs(120));
+    let is_fenced = |cluster: &Cluster| cluster.events.iter().any(|(_, it)| it.text.contains("gamma is confirmed off"));
+    assert!(!is_fenced(&cluster), "{}", cluster.last_events(40));
+    cluster.request("alpha", ControlRequest::apply(file(THREE, &service("web")), None));
+    cluster.pass(Duration::from_secs(60));
+    assert!(is_fenced(&cluster), "{}", cluster.last_events(40));
 }
 
 #[test]

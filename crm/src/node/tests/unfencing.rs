@@ -13,7 +13,29 @@ const PORT: &str = "<resource-agent name=\"fence_pdu\"><actions><action name=\"o
 
 fn cluster() -> Cluster {
     let text = service("web") + "prefer = { gamma = 100 }\nstickiness = 0\n";
-    Cluster::described(THREE, &file(THREE, &text), PORT)
+    Cluster::described(THREE, &accepted(&file(THREE, &text)), PORT)
+}
+
+fn accepted(file: &str) -> String {
+    file.replace("[fencing.pdu]\n", "[fencing.pdu]\naccept-lock-out-only = true\n")
+}
+
+#[test]
+fn a_lock_out_causes_no_failover_until_the_file_accepts_it() {
+    let text = file(THREE, &(service("web") + "prefer = { gamma = 100 }\n"));
+    let mut cluster = Cluster::described(THREE, &text, PORT);
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(5));
+    assert!(cluster.summary("alpha").risks.iter().any(|it| it.text.contains("only locks `gamma` out")));
+    cluster.kill_daemon("gamma");
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.pass(Duration::from_secs(60));
+    assert_eq!(cluster.summary("alpha").resources[0].nodes, [node("gamma")], "{}", cluster.last_events(40));
+    cluster.request("alpha", ControlRequest::apply(accepted(&text), None));
+    cluster.pass(Duration::from_secs(120));
+    assert_eq!(cluster.summary("alpha").resources[0].nodes, [node("alpha")], "{}", cluster.last_events(40));
+    let reply = cluster.ask("alpha", ControlRequest::apply(text, None));
+    assert!(refusal(&reply).contains("accept-lock-out-only = true"), "{reply:?}");
 }
 
 #[test]

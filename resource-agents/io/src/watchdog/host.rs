@@ -1,9 +1,14 @@
 //! Selects the watchdog device of this host, and refuses those that may not reset it. No device is opened here.
 
+use nix::sys::statfs::{FUSE_SUPER_MAGIC, statfs};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// Set by [`simulate_devices`].
+static IS_SIMULATED: AtomicBool = AtomicBool::new(false);
 
 /// Name of the kernel's software watchdog in the cluster file, and of its module.
 const SOFTDOG: &str = "softdog";
@@ -33,6 +38,8 @@ pub struct WatchdogHost {
     /// Parent of `dev` and `sys`.
     root: PathBuf,
     is_virtual: bool,
+    /// `true` if a plain file may stand for a device.
+    is_simulated: bool,
     /// Watchdog settings of systemd, as `NAME=VALUE` lines.
     systemd: String,
 }
@@ -43,7 +50,12 @@ impl WatchdogHost {
     pub fn read() -> WatchdogHost {
         let shown = Command::new("systemctl").args(["show", "--property=RuntimeWatchdogUSec,WatchdogDevice"]).output();
         let systemd = shown.map(|it| String::from_utf8_lossy(&it.stdout).into_owned()).unwrap_or_default();
-        WatchdogHost { root: PathBuf::from("/"), is_virtual: is_virtual_machine(), systemd }
+        WatchdogHost {
+            root: PathBuf::from("/"),
+            is_virtual: is_virtual_machine(),
+            is_simulated: is_simulated(),
+            systemd,
+        }
     }
 
     /// Returns the watchdogs of the host.
@@ -91,6 +103,8 @@ impl WatchdogHost {
         let known = self.list().into_iter().find(|it| it.path == device);
         if !path.exists() || path.is_dir() {
             Some(format!("it does not exist: load the kernel module of the hardware, or {USE_SOFTDOG}"))
+        } else if !self.is_simulated && is_plain_file(path) {
+            Some(format!("it is a plain file, which cannot reset this host: name a device, or {USE_SOFTDOG}"))
         } else if known.as_ref().is_some_and(|it| self.never_resets(it)) {
             Some(format!("iTCO_wdt may never reset a virtual machine: add an i6300esb to it, or {USE_SOFTDOG}"))
         } else if known.is_some_and(|it| it.has_nowayout) {
@@ -124,12 +138,26 @@ impl WatchdogHost {
     }
 }
 
+/// Lets plain files stand for watchdogs in this process. A test then plays the hardware, which is never paused.
+pub fn simulate_devices() {
+    IS_SIMULATED.store(true, Ordering::Relaxed);
+}
+
+pub(super) fn is_simulated() -> bool {
+    IS_SIMULATED.load(Ordering::Relaxed)
+}
+
+/// Returns `true` for a file without a driver. With FUSE, a program can be its driver.
+fn is_plain_file(path: &Path) -> bool {
+    path.is_file() && !statfs(path).is_ok_and(|it| it.filesystem_type() == FUSE_SUPER_MAGIC)
+}
+
 /// Returns `true` if this host is a virtual machine, or a container in one.
 #[must_use]
 pub fn is_virtual_machine() -> bool {
     static IS_VIRTUAL: LazyLock<bool> =
         LazyLock::new(|| Command::new("systemd-detect-virt").arg("--vm").output().is_ok_and(|it| it.status.success()));
-    *IS_VIRTUAL
+    !is_simulated() && *IS_VIRTUAL
 }
 
 #[cfg(test)]
@@ -156,7 +184,7 @@ mod tests {
                 fs::write(root.join("dev/watchdog"), "").unwrap();
             }
             let systemd = "RuntimeWatchdogUSec=0\nWatchdogDevice=\n".to_owned();
-            Machine(WatchdogHost { root, is_virtual: true, systemd })
+            Machine(WatchdogHost { root, is_virtual: true, is_simulated: true, systemd })
         }
 
         /// Returns the file name of the selected device, or the refusal.
@@ -182,6 +210,13 @@ mod tests {
         }
         machine.0.is_virtual = false;
         assert_eq!(machine.find("watchdog"), "watchdog");
+    }
+
+    #[test]
+    fn a_plain_file_is_no_watchdog() {
+        let mut machine = Machine::with("plain", &[ESB]);
+        machine.0.is_simulated = false;
+        assert!(machine.find("watchdog").starts_with("it is a plain file"));
     }
 
     #[test]

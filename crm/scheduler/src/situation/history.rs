@@ -29,7 +29,6 @@ pub struct ResourceHistory {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub awaits_restart: bool,
     /// Last call of each operation, from the oldest to the newest (see [`sort_operations`]).
-    #[serde(deserialize_with = "read_operations")]
     pub operations: Vec<OperationHistory>,
 }
 
@@ -65,7 +64,7 @@ pub struct OperationHistory {
     /// Interval in milliseconds; 0 if the operation runs once.
     pub interval_ms: u64,
     /// `true` for the copy of the last failure, which is kept in addition to later results.
-    #[serde(default, alias = "id", deserialize_with = "read_last_failure")]
+    #[serde(default)]
     pub is_last_failure: bool,
     /// Sequence number of the call on this node; -1 while pending, 0 if fencing created the entry.
     pub call: i64,
@@ -126,27 +125,6 @@ fn write_name<S: Serializer>(name: &OperationName, to: S) -> Result<S::Ok, S::Er
 
 fn read_name<'de, D: Deserializer<'de>>(from: D) -> Result<OperationName, D::Error> {
     Ok(operation_named(&String::deserialize(from)?))
-}
-
-/// Reads operations, which earlier releases saved in any order.
-fn read_operations<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<OperationHistory>, D::Error> {
-    let mut operations = Vec::deserialize(from)?;
-    sort_operations(&mut operations);
-    Ok(operations)
-}
-
-/// Reads [`OperationHistory::is_last_failure`]. Earlier releases saved the id of the entry in a Pacemaker CIB.
-fn read_last_failure<'de, D: Deserializer<'de>>(from: D) -> Result<bool, D::Error> {
-    #[derive(Deserialize)]
-    #[serde(untagged)]
-    enum Saved {
-        Flag(bool),
-        Id(String),
-    }
-    Ok(match Saved::deserialize(from)? {
-        Saved::Flag(flag) => flag,
-        Saved::Id(id) => id.ends_with("_last_failure_0"),
-    })
 }
 
 /// Status of a call, apart from the exit code.

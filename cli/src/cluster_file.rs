@@ -3,9 +3,10 @@
 use crate::draft;
 use crate::installed::{self, AgentCheck};
 use api::Revision;
+use api::control::{ControlRequest, ControlResponse};
 use client::sandbox::Layout;
-use client::{Client, Failure, Output, print_error_text};
-use config::{Config, MAX_FILE, ParsedFile, Problem, Severity, parse};
+use client::{Client, Failure, Output, REPLY_TIMEOUT, print_error_text};
+use config::{Config, MAX_FILE, ParsedFile, Problem, Severity, parse, parse_stored};
 use sandbox::adapt::ClusterText;
 use screens::render::problems::{count_problems, format_problems};
 use std::io::{Read, Write};
@@ -66,6 +67,24 @@ impl ClusterFile {
         ClusterFile { path: None, shown: shown.to_owned(), text, parsed }
     }
 
+    /// Creates a cluster file from text that a cluster has stored.
+    pub(crate) fn from_stored(shown: &str, text: String) -> ClusterFile {
+        ClusterFile { path: None, shown: shown.to_owned(), parsed: parse_stored(&text), text }
+    }
+
+    /// Lets the cluster judge a file whose only errors are those that an earlier release accepted. They are warnings if
+    /// the active file has them too. Without a reply, they stay errors.
+    pub(crate) fn accept_leftovers(&mut self, connect: impl FnOnce() -> Result<Client, Failure>) {
+        let stored = self.parsed.config.is_none().then(|| parse_stored(&self.text));
+        let Some(stored) = stored.filter(|it| it.config.is_some()) else { return };
+        let request = ControlRequest::Plan { text: self.text.clone() };
+        match connect().and_then(|mut client| client.request(&request, REPLY_TIMEOUT)) {
+            Ok(ControlResponse::Invalid { problems }) => self.parsed.problems = problems,
+            Ok(_) => self.parsed = stored,
+            Err(_) => {}
+        }
+    }
+
     /// Updates a draft after its text was applied as `revision`: the draft is then based on that revision.
     pub(crate) fn renew_draft(&self, revision: Revision, text: &str, output: &Output) {
         let Some(path) = self.path.as_ref().filter(|_| draft::read_base(&self.text).is_some()) else { return };
@@ -117,7 +136,7 @@ impl ClusterFile {
         if adapted == self.text && self.parsed.config.is_some() {
             return Ok(());
         }
-        let parsed = parse(adapted);
+        let parsed = if self.parsed.config.is_some() { parse_stored(adapted) } else { parse(adapted) };
         if parsed.config.is_some() {
             return Ok(());
         }

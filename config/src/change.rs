@@ -224,6 +224,7 @@ fn collect_facts(config: &Config) -> Facts {
         resource_order: _,
         // These have no effect.
         resource_lines: _,
+        leftovers: _,
         devices,
         levels,
         alerts,

@@ -49,6 +49,9 @@ pub struct Config {
     /// Nodes, resources and constraints in the form that the scheduler reads.
     #[serde(default)]
     pub written: Configuration,
+    /// Parts of the file that only an earlier release accepted.
+    #[serde(default)]
+    pub leftovers: crate::stored::Leftovers,
 }
 
 /// Token timeout for `token = "fast"`.

@@ -148,6 +148,7 @@ impl Config {
             levels: self.levels.clone(),
             alerts: self.alerts.clone(),
             access: self.access.clone(),
+            leftovers: self.leftovers.clone(),
             properties: self.properties.clone(),
         }
     }

@@ -37,6 +37,7 @@ use crate::position::{Parameter, Positions};
 use crate::problem::Problem;
 use crate::property::Properties;
 use crate::report::Report;
+use crate::stored::{Leftovers, OldChoice};
 use fields::Fields;
 use std::collections::BTreeMap;
 use toml::de::DeTable;
@@ -67,7 +68,7 @@ pub fn parse(text: &str) -> ParsedFile {
 }
 
 /// Parses a cluster file that a cluster already uses. Some errors are only warnings there, because earlier versions
-/// accepted the file.
+/// accepted the file. If it has an earlier format, use [`crate::stored::parse_format`].
 #[must_use]
 pub fn parse_stored(text: &str) -> ParsedFile {
     parse_and_check(text, true)
@@ -87,7 +88,9 @@ fn parse_and_check(text: &str, is_stored: bool) -> ParsedFile {
     database::expand(root.get_mut(), &mut report);
     let draft = ConfigDraft::read(root.get_ref(), &mut report);
     check::check(&draft.config, &draft.spots, &mut report);
-    let config = (!report.has_errors()).then_some(draft.config);
+    let choices = text.lines().filter_map(OldChoice::from_comment).collect();
+    let leftovers = Leftovers { choices, problems: std::mem::take(&mut report.tolerated) };
+    let config = (!report.has_errors()).then_some(Config { leftovers, ..draft.config });
     ParsedFile { config, problems: report.finish(), parameters: draft.spots.parameters }
 }
 
@@ -136,6 +139,7 @@ impl ConfigDraft {
             resource_order: lines.iter().map(|(name, _)| name.clone()).collect(),
             resource_lines: lines.into_iter().collect(),
             written,
+            leftovers: Leftovers::default(),
         };
         ConfigDraft { config, spots }
     }

@@ -55,12 +55,15 @@ pub(crate) struct Report<'t> {
     broken_lines: BTreeSet<u32>,
     /// Set if a cluster already uses the text.
     is_stored: bool,
+    /// Messages and hints of the warnings that would be errors in a new file.
+    pub(crate) tolerated: Vec<(String, Option<String>)>,
 }
 
 impl<'t> Report<'t> {
     pub(crate) fn new(text: &'t str, is_stored: bool) -> Self {
         Report {
             is_stored,
+            tolerated: Vec::new(),
             lines: Lines::new(text),
             errors: Vec::new(),
             warnings: Vec::new(),
@@ -112,7 +115,11 @@ impl<'t> Report<'t> {
     /// Reports what new files must not contain. Earlier versions accepted it, so it is only a warning for a stored
     /// file: an update must not keep a cluster from starting.
     pub(crate) fn reject_new(&mut self, span: Range<usize>, message: String, hint: Option<String>) {
-        if self.is_stored { self.warning(span, message, hint) } else { self.error(span, message, hint) }
+        if !self.is_stored {
+            return self.error(span, message, hint);
+        }
+        self.tolerated.push((sanitize(message.clone()), hint.clone().map(sanitize)));
+        self.warning(span, message, hint);
     }
 
     /// Reports something missing, unless the text has syntax errors: then it may be in the part that was not read.

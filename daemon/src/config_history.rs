@@ -6,6 +6,8 @@ use api::control::{ControlResponse, Refusal, VersionReport};
 use api::{Author, Revision};
 use cib::{Durable, Generation};
 use config::NodeId;
+use config::stored::migrate;
+use membership::FIRST_PROTOCOL;
 use membership_io::durable;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -27,6 +29,8 @@ struct Version {
     revision: Revision,
     author: Option<Author>,
     text: String,
+    /// Format of the text; `None` in files of release 0.1.0.
+    format: Option<u8>,
     /// Removed nodes. If quorum is forced with this version, they must not pass for a cluster that still runs.
     #[serde(default)]
     removals: BTreeMap<NodeId, Generation>,
@@ -54,6 +58,7 @@ impl ConfigHistory {
             revision: *revision,
             author: author.clone(),
             text: text.clone(),
+            format: Some(durable.protocol),
             removals: durable.removals.clone(),
         };
         let path = self.path(*revision);
@@ -109,16 +114,20 @@ impl ConfigHistory {
 
     /// Returns the newest version that can be read, as a state that has only a cluster file and its removals.
     pub fn newest(&self) -> Option<Durable> {
-        let Version { revision, author, text, removals } =
+        let Version { revision, author, text, format, removals } =
             self.files().iter().rev().find_map(|file| read_version(file).ok())?;
-        Some(Durable { revision, author, ..Durable::first(text).with_removals(removals) })
+        let protocol = format.unwrap_or(FIRST_PROTOCOL);
+        let first = Durable::first(migrate(&text, protocol, protocol));
+        Some(Durable { revision, author, protocol, ..first.with_removals(removals) })
     }
 
-    /// Returns the text of one version.
-    pub fn show_version(&self, wanted: Revision) -> ControlResponse {
+    /// Returns the text of one version, in the format of the `active` protocol version.
+    pub fn show_version(&self, wanted: Revision, active: u8) -> ControlResponse {
         let mut all = self.files().into_iter().rev().filter_map(|file| read_version(&file).ok());
         match all.find(|version| version.revision == wanted) {
-            Some(Version { revision, text, .. }) => ControlResponse::config(text, revision),
+            Some(Version { revision, text, format, .. }) => {
+                ControlResponse::config(migrate(&text, format.unwrap_or(FIRST_PROTOCOL), active), revision)
+            }
             None => ControlResponse::Refused {
                 kind: Refusal::NotFound,
                 message: format!("this node has no configuration {wanted}"),
@@ -159,8 +168,8 @@ mod tests {
         assert_eq!(revisions(9), [8, 9], "the disk still has a replaced revision");
         add(9, "c");
         assert_eq!(revisions(12), [8, 9, 12], "the disk lacks the active revision");
-        assert_eq!(history.show_version(Revision(9)), ControlResponse::config("c".to_owned(), Revision(9)));
-        assert!(matches!(history.show_version(Revision(10)), ControlResponse::Refused { .. }));
+        assert_eq!(history.show_version(Revision(9), 7), ControlResponse::config("c".to_owned(), Revision(9)));
+        assert!(matches!(history.show_version(Revision(10), 7), ControlResponse::Refused { .. }));
         for revision in 10..10 + MAX_VERSIONS as u64 {
             add(revision, &revision.to_string());
         }

@@ -92,6 +92,7 @@ pub fn read_state(directory: &Path, key: &HostKey) -> Result<Option<Durable>> {
     if checksum(&stored.durable) != stored.checksum {
         bail!(damaged(&"the checksum is wrong"));
     }
+    config::stored::migrate_state(&mut stored.durable, stored.format);
     if let Some(sealed) = stored.durable.get(SECRETS).and_then(Value::as_str) {
         let hint = "Restore the key. If other nodes have the state, you can instead delete it and";
         let secrets =

@@ -386,7 +386,8 @@ impl EventLoop {
                 None
             }
             ClientEvent::Request(client, ControlRequest::Version { revision }) => {
-                self.reply_from_history(client, move |versions| versions.show_version(revision));
+                let format = self.node.cib().durable.protocol;
+                self.reply_from_history(client, move |versions| versions.show_version(revision, format));
                 None
             }
             ClientEvent::Request(client, ControlRequest::ExportSecrets { key }) => {

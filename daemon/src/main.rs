@@ -196,11 +196,6 @@ fn run_node(arguments: &Arguments) -> Result<RunEnd> {
         return run_remote_node(&local, state, durable, config, incarnation);
     }
     let node = create_node(&local, durable, founding, incarnation)?;
-    // The node accepts some errors in a stored file, because earlier versions did.
-    let problems = config::parse(&node.cib().durable.text).problems.into_iter();
-    for problem in problems.filter(|problem| problem.severity == config::Severity::Error) {
-        tracing::warn!("the cluster file must be corrected, line {}: {}", problem.line, problem.message);
-    }
     tracing::info!(node = %local.node, %incarnation, version = env!("CARGO_PKG_VERSION"), "pacelined starts");
     create_runtime()?.block_on(event_loop::run(node, &local, state, incarnation))
 }

@@ -9,6 +9,7 @@ use crate::secrets::HostKey;
 use anyhow::{Context, Result};
 use api::{Founding, FoundingMark};
 use cib::{Durable, Generation};
+use membership::FIRST_PROTOCOL;
 use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
@@ -67,7 +68,7 @@ impl StartState {
                 if durable.generation == Generation::default() { read_mark(&local.keys_directory)? } else { None };
             return Ok(StartState { durable, founding: mark.map(|mark| mark.founding) });
         }
-        let Some(FoundingMark { founding, revoked, removed, secrets }) = read_mark(&local.keys_directory)? else {
+        let Some(FoundingMark { founding, revoked, removed, secrets, .. }) = read_mark(&local.keys_directory)? else {
             return StartState::without_state(local);
         };
         let removals = removed.into_iter().map(|(node, (term, index))| (node, Generation { term, index }));
@@ -90,7 +91,8 @@ impl StartState {
 }
 
 fn read_cluster_file(local: &LocalConfig) -> Result<String> {
-    fs::read_to_string(&local.cluster_file).with_context(|| {
+    let migrate = |text: String| config::stored::migrate(&text, FIRST_PROTOCOL, FIRST_PROTOCOL);
+    fs::read_to_string(&local.cluster_file).map(migrate).with_context(|| {
         Misconfigured(format!(
             "this node has no stored configuration yet, and the initial cluster file {} cannot be read",
             local.cluster_file.display()
@@ -140,7 +142,7 @@ mod tests {
 
         let revoked = [("sha256:00".to_owned(), local.node.clone())].into();
         let removed = [(config::NodeId::new("gone").unwrap(), Default::default())].into();
-        let mark = FoundingMark { founding: Founding::Restore, revoked, removed, secrets: None };
+        let mark = FoundingMark { founding: Founding::Restore, revoked, removed, ..FoundingMark::default() };
         let path = dir.join("keys").join(FoundingMark::FILE);
         fs::write(&path, mark.to_json()).unwrap();
         let StartState { mut durable, founding } = load();

@@ -20,7 +20,8 @@ pub struct Versions {
 /// | 5       | the DC's orders fully define services without an agent; older versions cannot read them  |
 /// | 6       | members report which devices would fence which node; older versions cannot read this     |
 /// | 7       | first version of a release: later releases can add fields to the messages of members     |
-pub const VERSIONS: Versions = Versions { oldest: 7, newest: 7 };
+/// | 8       | the cluster file must accept the risks of its fence devices; see `config::stored`        |
+pub const VERSIONS: Versions = Versions { oldest: 7, newest: 8 };
 
 /// Protocol version of release 0.1.0, the first one.
 pub const FIRST_PROTOCOL: u8 = 7;

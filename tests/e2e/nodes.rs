@@ -16,4 +16,5 @@ pub mod releases;
 pub mod remote;
 pub mod remote_hosts;
 pub mod ring;
+pub mod stored;
 pub mod terms;

@@ -154,7 +154,7 @@ fn running_cluster(context: &Context<'_>) -> Result<CheckedCluster, Failure> {
     let elsewhere = "to check a cluster file: paceline check cluster.toml";
     let mut client = context.connect().map_err(|failure| failure.hint(elsewhere))?;
     let (situation, status) = (running_situation(&mut client)?, client.request_status()?);
-    let config = config::parse(&client.request_config_text()?.0).config.ok_or_else(Failure::unreadable_config)?;
+    let config = client.request_config()?;
     let mut voters = vote_only_nodes(&config);
     voters.retain(|name| status.nodes.iter().any(|it| it.name == *name && it.state.is_member()));
     let missing = waiting_resources(&status);

@@ -25,7 +25,8 @@ pub(super) fn read(fields: &Fields<'_>, report: &mut Report<'_>) -> Container {
     for option in fields.texts("engine-options") {
         let name = option.value.split(['=', ' ']).next().unwrap_or_default();
         if let Some((name, why)) = ENGINE_OPTIONS.iter().find(|(own, _)| *own == name) {
-            report.error(option.span.clone(), format!("`{name}` cannot be used here: {why}"), None);
+            let refuse = if *name == "--health-on-failure" { Report::reject_new } else { Report::error };
+            refuse(report, option.span.clone(), format!("`{name}` cannot be used here: {why}"), None);
         }
     }
     for (name, value) in fields.pairs("env") {
@@ -80,7 +81,7 @@ fn check_texts(fields: &Fields<'_>, report: &mut Report<'_>) {
     for text in ["args", "engine-options"].into_iter().flat_map(|it| fields.texts(it)).chain(mounts) {
         if !SecretSource::find_all(text.value).is_empty() {
             let hint = "put it into `env`, or mount it as a file: \"${secret:NAME}:/run/secrets/NAME\"";
-            report.error(text.span.clone(), "a secret cannot be used here".to_owned(), Some(hint.to_owned()));
+            report.reject_new(text.span.clone(), "a secret cannot be used here".to_owned(), Some(hint.to_owned()));
         }
     }
     for path in fields.texts("env-files").iter().filter(|it| !it.value.starts_with('/')) {

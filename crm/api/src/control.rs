@@ -562,6 +562,9 @@ pub enum ControlResponse {
     },
     /// Response to [`ControlRequest::Revocations`].
     Revocations {
+        /// Active protocol version, which is the format of the cluster file. Release 0.1.0 does not send it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        format: Option<u8>,
         /// Node of each revoked certificate, by fingerprint.
         revoked: BTreeMap<String, NodeId>,
         /// Removed nodes, each with the term and the index of the version that removed it.

@@ -28,6 +28,9 @@ pub struct FoundingMark {
     /// Secrets of a restored cluster, encrypted with the key for secrets of the host or the backup.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secrets: Option<String>,
+    /// In a backup: format of its cluster file; `None` in those of release 0.1.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub format: Option<u8>,
 }
 
 impl FoundingMark {

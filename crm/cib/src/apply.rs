@@ -459,8 +459,9 @@ impl Cib {
         if text == self.durable.text {
             return Ok(None);
         }
-        let known = proposed.filter(|file| file.text == text).map(|file| Arc::clone(&file.config));
-        let Some(config) = known.or_else(|| config::parse_stored(text).config.map(Arc::new)) else {
+        let known = proposed.filter(|file| file.is_for(text, &self.durable)).map(|file| Arc::clone(&file.config));
+        let parse = || config::stored::parse_format(text, self.durable.protocol).config.map(Arc::new);
+        let Some(config) = known.or_else(parse) else {
             return Err(RefusedChange::new(
                 Refusal::Invalid,
                 "the cluster file is not valid",

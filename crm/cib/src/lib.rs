@@ -83,7 +83,7 @@ pub struct Durable {
     /// Last version that each node is known to have stored, and that a quorum has too.
     #[serde(default)]
     pub stored_by: BTreeMap<NodeId, Generation>,
-    /// Active protocol version, which all nodes support.
+    /// Active protocol version, which all nodes support. It is also the format of `text`.
     #[serde(default = "first_protocol", skip_serializing_if = "is_first_protocol")]
     pub protocol: u8,
     /// Cluster file exactly as the operator wrote it, including comments.
@@ -282,7 +282,7 @@ impl Cib {
     /// # Errors
     /// Returns the problems of the cluster file if it is invalid.
     pub fn new(mut durable: Durable) -> Result<Cib, Vec<Problem>> {
-        let parsed = config::parse_stored(&durable.text);
+        let parsed = config::stored::parse_format(&durable.text, durable.protocol);
         let Some(config) = parsed.config else { return Err(parsed.problems) };
         let nodes = Nodes(config.nodes.keys().map(|node| (node.clone(), NodeStatus::default())).collect());
         durable.numbers.assign(config.nodes.keys());

@@ -35,7 +35,7 @@ pub(crate) fn cib() -> Cib {
 }
 
 pub(crate) fn cib_of(text: String) -> Cib {
-    let mut cib = Cib::new(Durable::first(text)).unwrap();
+    let mut cib = Cib::new(Durable { protocol: membership::VERSIONS.newest, ..Durable::first(text) }).unwrap();
     begin(&mut cib, &[("alpha", 1), ("beta", 2)]);
     cib
 }

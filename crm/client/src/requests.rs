@@ -7,7 +7,7 @@ use api::incident::missed::merge_incidents;
 use api::incident::{Incident, incidents};
 use api::{Readiness, Revision};
 use config::written::possible_values;
-use config::{Config, NodeId, NodeMode, ParsedFile, Role, TargetRole, parse};
+use config::{Config, NodeId, NodeMode, ParsedFile, Role, TargetRole, parse_stored};
 use fencing::{FencingRequest, HistoryEntry};
 use scheduler::situation::Situation;
 
@@ -66,7 +66,7 @@ impl FencingState {
 pub fn request_changes(client: &mut Client, count: usize) -> Result<Vec<(VersionReport, Vec<String>)>, Failure> {
     let mut versions = request_versions(client)?;
     let shown = versions.split_off(versions.len().saturating_sub(count));
-    let mut read = |revision| request_version(client, revision).map(|text| (revision, parse(&text)));
+    let mut read = |revision| request_version(client, revision).map(|text| (revision, parse_stored(&text)));
     let mut before = versions.last().map(|it| read(it.revision)).transpose()?;
     let mut changes = Vec::new();
     for version in shown {
@@ -101,7 +101,7 @@ pub fn request_version(client: &mut Client, revision: Revision) -> Result<String
 pub fn differences(before: &ParsedFile, after: &ParsedFile) -> Vec<String> {
     match (&before.config, &after.config) {
         (Some(before), Some(after)) => config::diff(before, after),
-        // An older version of paceline accepted the file.
+        // The daemon has a later release.
         _ => vec!["this version cannot read one of the two files".to_owned()],
     }
 }

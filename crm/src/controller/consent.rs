@@ -105,7 +105,7 @@ impl Controller {
 
     /// Returns `true` if [`Controller::parse_file`] has the result for this text already.
     pub(crate) fn has_parsed(&self, text: &str) -> bool {
-        self.proposed.as_ref().is_some_and(|file| file.text == text)
+        self.proposed.as_ref().is_some_and(|file| file.is_for(text, &self.cib.durable))
     }
 
     /// Replies to the open request, if it still waits for the check of this file.
@@ -124,8 +124,8 @@ impl Controller {
 
     /// Returns the content of a cluster file, or its problems. The same file is parsed only once.
     pub(crate) fn parse_file(&mut self, text: &str) -> Result<Arc<Config>, Vec<Problem>> {
-        let known = self.proposed.take().filter(|file| file.text == text);
-        let file = known.map_or_else(|| ProposedFile::parse(text), Ok)?;
+        let known = self.proposed.take().filter(|file| file.is_for(text, &self.cib.durable));
+        let file = known.map_or_else(|| ProposedFile::parse(text, &self.cib), Ok)?;
         Ok(Arc::clone(&self.proposed.insert(file).config))
     }
 

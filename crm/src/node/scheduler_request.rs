@@ -306,7 +306,7 @@ impl SchedulerRequest {
                 source.plan = plan_for_clients(last, &situation).ok();
                 ResultContent::Problems(source.to_problems(), source.plan)
             }
-            RequestSubject::Parse(text, next) => match ProposedFile::parse(&text) {
+            RequestSubject::Parse(text, next) => match ProposedFile::parse(&text, &self.cib) {
                 Err(problems) if self.client.is_some() => {
                     ResultContent::Response(ControlResponse::Invalid { problems })
                 }
@@ -315,7 +315,7 @@ impl SchedulerRequest {
                     ResultContent::Parsed(text, next)
                 }
             },
-            RequestSubject::File(text) => ResultContent::Response(match ProposedFile::parse(&text) {
+            RequestSubject::File(text) => ResultContent::Response(match ProposedFile::parse(&text, &self.cib) {
                 Ok(parsed) => preview_file(last, &situation, file.insert(parsed)).unwrap_or_else(refusal_response),
                 Err(problems) => ControlResponse::Invalid { problems },
             }),

@@ -7,7 +7,7 @@ use anyhow::{Context, Result, ensure};
 
 pub(super) const CHANGES: &[Mutant] = &[
     mutant("name", "membership/src/version.rs", r#"env!("CARGO_PKG_VERSION").to_owned()"#, r#""later".to_owned()"#),
-    mutant("protocol version", "membership/src/version.rs", "oldest: 7, newest: 7", "oldest: 7, newest: 8"),
+    mutant("protocol version", "membership/src/version.rs", "oldest: 7, newest: 8", "oldest: 7, newest: 9"),
     mutant(
         "option",
         "config/src/option/table.rs",
@@ -44,7 +44,7 @@ pub(super) const CHANGES: &[Mutant] = &[
         "sender of the message",
         "crm/src/controller/consent.rs",
         "self.multicast(&Message::Ask { ring, number, text });",
-        "if self.cib.durable.protocol >= 8 { self.multicast(&Message::Later { ring: ring.clone() }); }
+        "if self.cib.durable.protocol >= 9 { self.multicast(&Message::Later { ring: ring.clone() }); }
          self.multicast(&Message::Ask { ring, number, text });",
     ),
     mutant(

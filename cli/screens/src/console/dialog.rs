@@ -120,7 +120,8 @@ struct Plan {
 
 /// Returns the problems of the cluster file in the field `text`, and the effects of applying it.
 pub(super) fn plan(cluster: &ShownCluster, fields: &Fields) -> String {
-    let parsed = config::parse(fields.text("text"));
+    // Only the cluster knows whether it still accepts what an earlier release did.
+    let parsed = config::parse_stored(fields.text("text"));
     let label = |it: &config::Problem| {
         let mark = if it.severity == Severity::Error { Mark::Bad } else { Mark::Warn };
         Label::new(mark, format!("Line {}: {}", it.line, it.message)).with_note(it.hint.as_deref().unwrap_or_default())

@@ -14,6 +14,7 @@ use certificates::Role;
 use client::archive::{pack, unpack};
 use client::{Failure, REPLY_TIMEOUT};
 use config::SecretValues;
+use config::stored::{PRESENT, migrate};
 use membership_io::{Authority, durable};
 use resource_agents_io::SecretKey;
 use std::collections::BTreeMap;
@@ -64,13 +65,13 @@ pub(crate) struct Restore {
 pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure> {
     let trust = super::keys::load_authority(&args.ca, context)?.trust_list().clone();
     let mut client = context.connect()?;
-    let (text, _) = client.request_config_text()?;
     let mut mark = match client.request(&ControlRequest::Revocations, REPLY_TIMEOUT)? {
-        ControlResponse::Revocations { revoked, removed } => {
-            FoundingMark { founding: Founding::Restore, revoked, removed, secrets: None }
+        ControlResponse::Revocations { format, revoked, removed } => {
+            FoundingMark { founding: Founding::Restore, revoked, removed, secrets: None, format }
         }
         other => return Err(Failure::unexpected(&other)),
     };
+    let (text, _) = client.request_config_text()?;
     // The audit log records each export, so all checks come before it.
     let listed = request_secrets(&mut client)?;
     check_key(args, listed.iter().any(|it| it.is_set))?;
@@ -150,12 +151,12 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     let Restore { file, with_authority, machine, .. } = args;
     machine.expect_fresh()?;
     let files = read_backup(file)?;
-    let text = &files[CLUSTER_FILE];
-    let config = config::parse(text)
-        .config
-        .ok_or_else(|| Failure::refused(format!("this version cannot read the cluster file in {}", file.display())))?;
     let mut mark: FoundingMark = serde_json::from_str(&files[FoundingMark::FILE])
         .map_err(|error| Failure::cannot("read the revoked certificates in", file, error))?;
+    let text = &migrate(&files[CLUSTER_FILE], mark.format.take().unwrap_or(membership::FIRST_PROTOCOL), PRESENT);
+    let config = config::parse_stored(text)
+        .config
+        .ok_or_else(|| Failure::refused(format!("this version cannot read the cluster file in {}", file.display())))?;
     machine.check_host(config.cluster.port, context)?;
     let node = machine.name()?;
     if !config.nodes.contains_key(&node) {

@@ -66,7 +66,8 @@ fn edit_until_valid(path: &Path, context: &Context<'_>) -> Result<ClusterFile, F
         if !path.is_file() {
             return Err(failure(format!("{} is no longer a regular file", path.display())));
         }
-        let file = ClusterFile::read(path)?;
+        let mut file = ClusterFile::read(path)?;
+        file.accept_leftovers(|| context.connect());
         match file.valid_config(context.output) {
             Ok(_) => return Ok(file),
             Err(_) if wants_to("Edit the file again?") => {}

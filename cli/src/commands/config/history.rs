@@ -8,7 +8,7 @@ use crate::draft::{DraftBase, add_base};
 use api::Revision;
 use api::control::{ControlRequest, ControlResponse, VersionReport};
 use client::{Client, Failure, REPLY_TIMEOUT, differences, request_changes, request_version, request_versions};
-use config::parse;
+use config::parse_stored;
 use screens::render::text::{cell, clean, wrap};
 use screens::render::time::Clock;
 use serde_json::{Value, json};
@@ -74,7 +74,7 @@ pub(super) fn show_diff(args: &Diff, context: &Context<'_>) -> Result<(), Failur
         Failure::refused(format!("there is no revision before {to}")).hint("to list the revisions: paceline config log")
     })?;
     let (before, after) = (request_version(&mut client, from)?, request_version(&mut client, to)?);
-    let differences = differences(&parse(&before), &parse(&after));
+    let differences = differences(&parse_stored(&before), &parse_stored(&after));
     if args.json {
         let keys = changed_keys(&[], &toml_to_json(&before)?, &toml_to_json(&after)?);
         context.output.json(&json!({ "from": from, "to": to, "keys": keys, "differences": differences }));
@@ -123,7 +123,7 @@ pub(in crate::commands) fn expect_unchanged(
     }
     let (text, _) = client.request_config_text()?;
     let before = match client.request(&ControlRequest::Version { revision: base.revision }, REPLY_TIMEOUT)? {
-        ControlResponse::Config { text, .. } => Some(ClusterFile::from_text("", text)),
+        ControlResponse::Config { text, .. } => Some(ClusterFile::from_stored("", text)),
         _ => None,
     };
     let is_same = base.is_text(&text).or_else(|| before.as_ref().map(|before| before.text == text));
@@ -146,7 +146,7 @@ pub(in crate::commands) fn expect_unchanged(
         ),
         _ => format!("make these changes in {shown}, then: paceline apply {shown} --base {now}"),
     };
-    let changes = differences(&before.parsed, &parse(&text)).into_iter();
+    let changes = differences(&before.parsed, &parse_stored(&text)).into_iter();
     let failure = changes.fold(failure, |failure, change| failure.because(format!("changed since: {change}")));
     Err(failure.hint(hint))
 }

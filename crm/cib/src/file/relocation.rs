@@ -13,7 +13,9 @@ impl Durable {
     /// Refuses a file that differs in more than the addresses: only a quorum of nodes can change anything else.
     pub fn relocate(&self, active: &Config, text: String) -> Result<Durable, RefusedChange> {
         let invalid = |message: String, hint| RefusedChange::new(Refusal::Invalid, message, Some(hint));
-        let Some(mut new) = config::parse(&text).config.filter(|_| !config::is_masked(&text)) else {
+        let Some(mut new) =
+            config::stored::parse_change(&text, active, self.protocol).config.filter(|_| !config::is_masked(&text))
+        else {
             let message = "the addresses were not changed: the cluster file is invalid or its passwords are masked";
             return Err(invalid(message.to_owned(), "to list its errors: paceline validate FILE"));
         };

@@ -112,7 +112,10 @@ impl Cib {
         };
         let mut kept: Vec<RemovedResources> = self.durable.removed.clone();
         for old in &mut kept {
-            let goes = config::parse_stored(&old.text).config.map(|config| goes(&config)).unwrap_or_default();
+            let goes = config::stored::parse_format(&old.text, self.durable.protocol)
+                .config
+                .map(|config| goes(&config))
+                .unwrap_or_default();
             old.names.retain(|name| goes.contains(name));
         }
         let mut names = goes(&self.config);
@@ -168,7 +171,7 @@ impl Cib {
         for old in self.durable.removed.iter().rev() {
             let names: BTreeSet<ResourceId> = old.names.difference(&self.status.stopped).cloned().collect();
             if !names.is_empty()
-                && let Some(config) = config::parse_stored(&old.text).config
+                && let Some(config) = config::stored::parse_format(&old.text, self.durable.protocol).config
             {
                 let config = config.with_protections(&(&old.protections | protections));
                 self.definitions = Definitions::new(Arc::new(self.definitions.with_removed(&config, &names)));

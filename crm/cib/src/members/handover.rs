@@ -93,8 +93,8 @@ impl Cib {
     /// # Errors
     /// Returns the problems of its cluster file if this version cannot parse it. Nothing is changed then.
     pub fn adopt_durable(&mut self, durable: &Durable) -> Result<(), Vec<Problem>> {
-        if durable.text != self.durable.text {
-            let parsed = config::parse_stored(&durable.text);
+        if (&durable.text, durable.protocol) != (&self.durable.text, self.durable.protocol) {
+            let parsed = config::stored::parse_format(&durable.text, durable.protocol);
             let Some(config) = parsed.config else { return Err(parsed.problems) };
             self.config = Arc::new(config);
         }

@@ -5,8 +5,10 @@
 use crate::apply::{ChangeNews, ViewContext, require_quorum};
 use crate::{Cib, NodeStatus};
 use api::RefusedChange;
+use api::Revision;
 use api::control::Refusal;
-use config::NodeId;
+use config::stored::{migrate, parse_format};
+use std::sync::Arc;
 
 impl Cib {
     /// Returns the protocol version that an upgrade would activate: the newest one that any node supports. It is the
@@ -53,18 +55,34 @@ impl Cib {
         if version <= self.durable.protocol {
             return Ok(None);
         }
-        self.durable.protocol = version;
+        self.migrate_files(version);
         self.create_version(context);
         Ok(Some(ChangeNews::Upgraded(version)))
     }
 
-    /// Activates the newest protocol version that all nodes support, if no node has used this cluster before. All nodes
-    /// must be online: one that joins later may have an earlier release.
+    /// Stores the cluster files in the format of this protocol version. Their meaning stays, and so does the revision.
+    fn migrate_files(&mut self, version: u8) {
+        let from = std::mem::replace(&mut self.durable.protocol, version);
+        let removed = self.durable.removed.iter_mut().map(|old| &mut old.text);
+        removed.chain([&mut self.durable.text]).for_each(|text| *text = migrate(text, from, version));
+    }
+
+    /// Activates the newest protocol version that the online members support, if no node has used this cluster before.
     pub(crate) fn start_with_newest_protocol(&mut self) {
-        let newest = |(name, status): (&NodeId, &NodeStatus)| {
-            self.online_incarnation(name).map_or(0, |_| status.release.protocol.newest)
-        };
-        let common = self.status.nodes.iter().filter(|(name, _)| !self.config.is_remote(name)).map(newest).min();
-        self.durable.protocol = self.durable.protocol.max(common.unwrap_or_default());
+        let members = self.status.nodes.online().filter(|(name, _)| !self.config.is_remote(name));
+        let common = members.map(|(_, status)| status.release.protocol.newest).min().unwrap_or_default();
+        let version = self.durable.protocol.max(common);
+        // Such a file is from the history of a node that has lost its state.
+        if self.durable.revision > Revision::default() {
+            return self.migrate_files(version);
+        }
+        // A first file is written for this release, so it gets no old choices.
+        self.durable.protocol = version;
+        if !self.config.leftovers.choices.is_empty()
+            && let Some(config) = parse_format(&self.durable.text, version).config
+        {
+            self.config = Arc::new(config);
+            self.update_definitions();
+        }
     }
 }

@@ -43,7 +43,7 @@ fn file(names: &[&str], rest: &str) -> String {
     let nodes = names.iter().zip(1..).map(|(name, number)| format!("nodes.{name}.addresses = [\"10.0.0.{number}\"]\n"));
     format!(
         "cluster.name = \"test\"\nproperties.unstable-node-delay = \"0s\"\n\
-         {}{rest}fencing.pdu = {{ agent = \"fence_pdu\", nodes = {names:?} }}\n\
+         {}{rest}fencing.pdu = {{ agent = \"fence_apc\", nodes = {names:?} }}\n\
          resources.web = {{ start = \"up\", stop = \"down\", check = \"check\" }}\n\
          [[ticket]]\nticket = \"site\"\nresource = \"web\"\n",
         nodes.collect::<String>()
@@ -71,7 +71,7 @@ impl Cluster {
         Cluster {
             names: NAMES[..members].iter().map(|it| name(it)).collect(),
             remote: remote.map(name),
-            other_file: ProposedFile::parse(&texts[1]).unwrap(),
+            other_file: ProposedFile::parse(&texts[1], &Cib::new(Durable::first(texts[0].clone())).unwrap()).unwrap(),
             files: texts.map(|text| Cib::new(Durable::first(text)).unwrap()),
             start: Instant::now(),
         }

@@ -26,14 +26,9 @@ pub(super) fn reinstall(cluster: &mut Cluster, name: &str, release: Release) {
     cluster.pass(Duration::from_secs(5));
 }
 
-fn protocols(cluster: &Cluster) -> Vec<u8> {
-    cluster.nodes.values().map(|node| node.cib().durable.protocol).collect()
-}
-
-#[track_caller]
-#[test]
-fn a_cluster_is_upgraded_once_every_node_runs_the_new_release() {
-    let mut cluster = Cluster::new(THREE, &file(THREE, &service("web")));
+/// Returns a running cluster that the older release has created.
+fn of_older_release(text: &str) -> Cluster {
+    let mut cluster = Cluster::new(THREE, text);
     for name in THREE {
         cluster.releases.insert(node(name), older());
         cluster.kill_daemon(name);
@@ -41,6 +36,17 @@ fn a_cluster_is_upgraded_once_every_node_runs_the_new_release() {
     }
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(30));
+    cluster
+}
+
+fn protocols(cluster: &Cluster) -> Vec<u8> {
+    cluster.nodes.values().map(|node| node.cib().durable.protocol).collect()
+}
+
+#[track_caller]
+#[test]
+fn a_cluster_is_upgraded_once_every_node_runs_the_new_release() {
+    let mut cluster = of_older_release(&file(THREE, &service("web")));
     reinstall(&mut cluster, "alpha", newer());
     reinstall(&mut cluster, "beta", newer());
     assert_eq!(cluster.dc(), node("gamma"), "the newer members support an older DC");
@@ -77,6 +83,8 @@ fn a_new_cluster_begins_with_the_newest_protocol_that_its_members_support() {
         cluster.join(&[THREE]);
         cluster.run();
         assert_eq!(protocols(&cluster), [expected; 3]);
+        let has_old_choices = !cluster.nodes[&node("alpha")].cib().config.leftovers.choices.is_empty();
+        assert_eq!(has_old_choices, expected == FIRST_PROTOCOL);
 
         // gamma could not join later if its release was older.
         let mut cluster = Cluster::new(THREE, &file(THREE, ""));
@@ -89,6 +97,45 @@ fn a_new_cluster_begins_with_the_newest_protocol_that_its_members_support() {
         cluster.run();
         assert_eq!(cluster.nodes[&node("alpha")].cib().durable.protocol, FIRST_PROTOCOL);
     }
+}
+
+/// The file has a lock-out as its only fence, and two resources for one disk. New files are refused for both.
+#[test]
+fn what_the_older_release_accepted_is_a_risk_and_prevents_no_change() {
+    let disk = |name: &str| {
+        format!(
+            "[resources.{name}]\nagent = 'ocf:heartbeat:Filesystem'\ntarget-role = 'stopped'\n\
+             params = {{ device = '/dev/sdb', directory = '/{name}', fstype = 'xfs' }}\n"
+        )
+    };
+    let old = file(THREE, &(service("web") + &disk("one") + &disk("two"))).replace("fence_pdu", "fence_scsi");
+    assert_eq!(config::parse(&old).problems.iter().filter(|it| it.severity == config::Severity::Error).count(), 2);
+    let mut cluster = of_older_release(&old);
+    let place = cluster.place("web");
+    THREE.iter().for_each(|name| reinstall(&mut cluster, name, newer()));
+    let risks = |cluster: &mut Cluster| {
+        let risks = cluster.summary("alpha").risks;
+        ["only locks", "manage the same"].map(|words| risks.iter().any(|it| it.text.contains(words)))
+    };
+    let text = |cluster: &Cluster| cluster.nodes[&node("beta")].cib().durable.text.clone();
+    let apply = |cluster: &mut Cluster, text: String| {
+        matches!(cluster.ask("alpha", ControlRequest::apply(text, None)), ControlResponse::Done { .. })
+    };
+    assert_eq!(risks(&mut cluster), [true; 2]);
+    assert!(!apply(&mut cluster, old.clone() + &disk("three")), "this problem is new");
+    let changed = old.clone() + &service("app");
+    assert!(apply(&mut cluster, changed.clone()));
+    assert_eq!(text(&cluster), changed, "the older release must still read the text");
+
+    let before = cluster.nodes[&node("beta")].cib().config.clone();
+    assert!(cluster.change("alpha", ControlRequest::Upgrade { dry_run: false }));
+    let migrated = text(&cluster);
+    assert_eq!(config::parse_stored(&migrated).config.as_ref(), Some(&*before));
+    assert_eq!(risks(&mut cluster), [true; 2]);
+    assert!(!apply(&mut cluster, changed), "a new file gets no old choice");
+    assert!(apply(&mut cluster, migrated.split("# Unconfirmed").next().unwrap().to_owned()));
+    assert_eq!(risks(&mut cluster), [false, true]);
+    assert!(place.is_some() && cluster.place("web") == place);
 }
 
 #[test]
@@ -138,7 +185,7 @@ fn a_power_cut_does_not_undo_an_upgrade() {
     let upgrade = || ControlRequest::Upgrade { dry_run: false };
     for victims in [&["alpha"], &["beta"], &["gamma"], THREE] {
         for steps in 0.. {
-            let mut cluster = Cluster::started(THREE, "");
+            let mut cluster = of_older_release(&file(THREE, ""));
             THREE.iter().for_each(|name| reinstall(&mut cluster, name, newer()));
             assert_eq!(protocols(&cluster), [FIRST_PROTOCOL; 3]);
             cluster.request("beta", upgrade());

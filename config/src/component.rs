@@ -90,6 +90,12 @@ impl Components {
         Components(numbers.into_iter().map(|(name, at)| (name.to_owned(), sets.find_mut(at))).collect())
     }
 
+    /// Returns `true` if two names are in one component.
+    #[must_use]
+    pub fn connect(&self, one: &str, other: &str) -> bool {
+        one == other || self.0.get(one).is_some_and(|it| self.0.get(other) == Some(it))
+    }
+
     /// Adds all names that share a component with a name in `scope`. Returns `None` if these are most of the cluster:
     /// a plan of all is faster then.
     #[must_use]

@@ -51,6 +51,7 @@ mod role;
 mod score;
 mod secret;
 mod secret_source;
+pub mod stored;
 mod stored_secret;
 mod write;
 pub mod written;

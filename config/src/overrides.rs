@@ -10,6 +10,9 @@ use crate::{Config, MetaAttributes, PropertyOptions, Score};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Start of the id of the set by which a node in maintenance mode holds a resource. The name of the node follows.
+const HELD_BY: &str = "maintenance of ";
+
 /// Active overrides of the cluster file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Overrides {
@@ -22,6 +25,9 @@ pub struct Overrides {
     /// Maintenance mode of the cluster, and unmanaged resources. These add to what the cluster file sets.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub protections: BTreeSet<Protection>,
+    /// Primitives that have run on a node in its maintenance mode, with this node. They are unmanaged until it ends.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub held: BTreeSet<(ResourceId, NodeId)>,
     /// Destinations of moves: `paceline resource move RESOURCE NODE`, until `paceline resource clear RESOURCE`.
     #[serde(default)]
     pub moves: BTreeMap<ResourceId, NodeId>,
@@ -84,15 +90,24 @@ impl Protection {
 }
 
 impl Configuration {
-    /// Returns the resource, group or clone whose own option makes this resource unmanaged. There is none if the option
+    /// Returns the node whose maintenance mode keeps a primitive unmanaged.
+    #[must_use]
+    pub fn holding_node(&self, name: &str) -> Option<&str> {
+        self.chain(name)?.last()?.meta.iter().find_map(|set| set.id.strip_prefix(HELD_BY))
+    }
+
+    /// Returns the command that lets the cluster manage a resource again. There is none if the option that prevents this
     /// is in the defaults, or has a rule.
     #[must_use]
-    pub fn unmanaged_part(&self, name: &str) -> Option<&str> {
+    pub fn manage_command(&self, name: &str) -> Option<String> {
+        if let Some(node) = self.holding_node(name) {
+            return Some(format!("paceline node online {node}"));
+        }
         let origin = self.chain(name)?.into_iter().rfind(|it| {
             let mut always = it.meta.iter().filter(|set| set.rule.is_none());
             always.any(|set| set.values.managed == Some(false) || set.values.maintenance == Some(true))
         });
-        origin.map(|it| it.id.as_str())
+        origin.map(|it| format!("paceline resource manage {}", it.id))
     }
 }
 
@@ -109,22 +124,32 @@ impl Config {
         possible_values(&self.written, &chain, is_set).contains(&Some(true))
     }
 
-    /// Returns this configuration as if the cluster file had these options.
+    /// Returns this configuration as if the cluster file had these options, and the [held](Overrides::held) resources
+    /// were unmanaged.
     #[must_use]
-    pub fn with_protections(mut self, protections: &BTreeSet<Protection>) -> Config {
+    pub fn with_protections(
+        mut self,
+        protections: &BTreeSet<Protection>,
+        held: &BTreeSet<(ResourceId, NodeId)>,
+    ) -> Config {
         fn strongest<T>(values: T) -> AttributeSet<T> {
             AttributeSet { id: "override".to_owned(), score: Score::MANDATORY, rule: None, values }
         }
-        fn protect(resource: &mut Resource, protections: &BTreeSet<Protection>) {
+        fn protect(resource: &mut Resource, protections: &BTreeSet<Protection>, held: &BTreeMap<&str, &NodeId>) {
             let has = |kind: fn(_) -> _| ResourceId::new(&resource.id).is_ok_and(|it| protections.contains(&kind(it)));
             let managed = has(Protection::Unmanaged).then_some(false);
             let maintenance = has(Protection::Maintenance).then_some(true);
             if managed.or(maintenance).is_some() {
                 resource.meta.push(strongest(MetaAttributes { managed, maintenance, ..MetaAttributes::default() }));
             }
-            resource.parts_mut().into_iter().for_each(|part| protect(part, protections));
+            if let Some(node) = held.get(resource.id.as_str()) {
+                let unmanaged = strongest(MetaAttributes { managed: Some(false), ..MetaAttributes::default() });
+                resource.meta.push(AttributeSet { id: format!("{HELD_BY}{node}"), ..unmanaged });
+            }
+            resource.parts_mut().into_iter().for_each(|part| protect(part, protections, held));
         }
-        self.written.resources.iter_mut().for_each(|top| protect(top, protections));
+        let held = held.iter().map(|(name, node)| (name.as_str(), node)).collect();
+        self.written.resources.iter_mut().for_each(|top| protect(top, protections, &held));
         if protections.contains(&Protection::MaintenanceMode) {
             self.properties.maintenance_mode = true;
             let values = PropertyOptions { maintenance_mode: Some(true), ..PropertyOptions::default() };

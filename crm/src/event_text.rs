@@ -171,6 +171,9 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             }
             (EventKind::Result, Some(report.resource.to_string()), text)
         }
+        ChangeNews::Doubted { node, resource, reason } => {
+            (EventKind::Result, Some(resource.to_string()), format!("{resource} needs a probe on {node}: {reason}"))
+        }
         ChangeNews::Cleaned { resource, node } => {
             let what = resource.as_ref().map_or_else(|| "all resources".to_owned(), ResourceId::to_string);
             let place = node.as_ref().map_or_else(|| "all nodes".to_owned(), NodeId::to_string);

@@ -27,6 +27,7 @@ pub(crate) fn start(place: &str) -> Operation {
         expect: Outcome::Ok,
         is_recovery: false,
         last_seen: Default::default(),
+        stop_policy: Default::default(),
         tolerated_failures: None,
         extra_run: None,
         meta: BTreeMap::new(),

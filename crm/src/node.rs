@@ -354,8 +354,8 @@ impl Node {
         if self.member.controller.is_dismissed() || !cib.config.nodes.contains_key(self.name()) {
             return Some(UnitGuards::default());
         }
-        let is_lifted = cib.cluster().manages_nothing(self.name());
-        self.is_quorate().then(|| UnitGuards { units: executor::guarded_units(cib), is_lifted })
+        let units = || executor::guarded_units(cib, cib.cluster().manages_nothing(self.name()));
+        self.is_quorate().then(|| UnitGuards { units: units(), is_lifted: cib.definitions.properties.maintenance_mode })
     }
 
     /// Returns the watchdog that must reset this node, if the cluster file has one. It is not used in maintenance mode.
@@ -852,6 +852,7 @@ impl Node {
         self.remote.update(&mut self.member, now);
         self.restarts.reply_for_remote_nodes(&mut self.member);
         self.executor.end_removed_monitors(&mut self.member, now);
+        self.executor.update_search(&mut self.member, now);
         self.fencer.update(&mut self.member, now, &self.returns);
         self.watchdog.update(&mut self.member, now);
         self.agents.read(&mut self.member);

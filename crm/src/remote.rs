@@ -93,6 +93,8 @@ pub enum ToRemote {
     CheckWatchdog(CheckId, PathBuf),
     /// Secrets in this version of the CIB. They precede the commands that need them.
     Secrets(cib::Generation, SecretOffer),
+    /// Services for which the node searches. Needs [`membership::ONE_COPY_PROTOCOL`].
+    Search(resource_agents::SearchedServices),
 }
 
 /// State of a member's view.

@@ -21,7 +21,10 @@ pub(crate) fn add_errors(written: &mut WrittenFile) {
     for problem in parse(&written.text).problems {
         if problem.severity == config::Severity::Error {
             let line = problem.line;
-            written.left_out.push(format!("line {line} of the file must be corrected by hand: {}", problem.message));
+            let hint = problem.hint.map(|hint| format!("; {hint}")).unwrap_or_default();
+            written
+                .left_out
+                .push(format!("line {line} of the file must be corrected by hand: {}{hint}", problem.message));
         }
     }
 }

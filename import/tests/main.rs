@@ -14,7 +14,10 @@ const CIBS: [(&str, &str); 5] = [
 fn taken(name: &str) -> (String, Config, String) {
     let (_, cib) = CIBS.iter().find(|(known, _)| *known == name).expect("one of them");
     let written = import::convert_cib(cib, name).expect("a CIB");
-    let parsed = config::parse(&written.text);
+    // `iscsi-zfs` has a lock-out as its only fence. Its administrator must accept that.
+    let accepted =
+        written.text.replace("agent = \"fence_mpath\"\n", "agent = \"fence_mpath\"\naccept-lock-out-only = true\n");
+    let parsed = config::parse(&accepted);
     let errors: Vec<_> = parsed.problems.iter().filter(|problem| problem.severity == Severity::Error).collect();
     let config = parsed.config.unwrap_or_else(|| panic!("{name}: {errors:?}\n{}", written.text));
     (written.text, config, written.left_out.join("\n"))
@@ -24,7 +27,9 @@ fn taken(name: &str) -> (String, Config, String) {
 fn every_file_is_taken_as_it_is() {
     for (name, _) in CIBS {
         let (text, _, left_out) = taken(name);
-        assert!(!left_out.contains("must be corrected"), "{name}:\n{left_out}");
+        let errors = Vec::from_iter(left_out.lines().filter(|it| it.contains("must be corrected")));
+        assert_eq!(errors.is_empty(), name != "iscsi-zfs", "{name}:\n{left_out}");
+        assert!(errors.iter().all(|it| it.contains("only locks")), "{name}:\n{left_out}");
         assert!(!text.contains("of = \"meta\""), "{name}: options are written as a set:\n{text}");
     }
 }
@@ -278,11 +283,11 @@ fn a_simulation_names_the_settings_that_it_leaves_out() {
 }
 
 #[test]
-fn the_keys_of_fence_scsi_stay_those_of_corosync() {
+fn the_keys_of_fence_mpath_stay_those_of_corosync() {
     let keys = |option: &str| {
         let cib = format!(
             "<cib><configuration><nodes><node id='7' uname='alpha'/><node id='2' uname='beta'/></nodes><resources>\
-             <primitive id='disk' class=\"stonith\" type='fence_scsi'><instance_attributes id='p'>\
+             <primitive id='disk' class=\"stonith\" type='fence_mpath'><instance_attributes id='p'>\
              <nvpair id='d' name='devices' value='/dev/sdb'/>{option}</instance_attributes></primitive>\
              </resources></configuration></cib>"
         );

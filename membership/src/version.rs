@@ -21,10 +21,15 @@ pub struct Versions {
 /// | 6       | members report which devices would fence which node; older versions cannot read this     |
 /// | 7       | first version of a release: later releases can add fields to the messages of members     |
 /// | 8       | the cluster file must accept the risks of its fence devices; see `config::stored`        |
+/// |         | a node in maintenance holds its services; nodes search for second copies                 |
 pub const VERSIONS: Versions = Versions { oldest: 7, newest: 8 };
 
 /// Protocol version of release 0.1.0, the first one.
 pub const FIRST_PROTOCOL: u8 = 7;
+
+/// First protocol version in which the maintenance mode of a node holds its services, nodes search for copies, and a
+/// probe needs a proof that a service has ended.
+pub const ONE_COPY_PROTOCOL: u8 = 8;
 
 /// Release of a daemon.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

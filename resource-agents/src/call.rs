@@ -58,11 +58,12 @@ pub enum InvocationOrTask {
 /// # Errors
 /// Fails if the configuration is invalid on every node, or if the agent does not support the action.
 pub fn prepare_operation(ocf_root: &Path, operation: &Operation) -> Result<InvocationOrTask, NotRunnable> {
+    let run = |it| InvocationOrTask::Run(Invocation { extra_time: operation.stop_policy.extra_time, ..it });
     match &operation.agent {
-        AgentRef::Ocf { provider, kind } => ocf::invocation(ocf_root, provider, kind, operation)
-            .map(InvocationOrTask::Run)
-            .map_err(NotRunnable::not_configured),
-        AgentRef::Command(commands) => command::invocation(commands, operation).map(InvocationOrTask::Run),
+        AgentRef::Ocf { provider, kind } => {
+            ocf::invocation(ocf_root, provider, kind, operation).map(run).map_err(NotRunnable::not_configured)
+        }
+        AgentRef::Command(commands) => command::invocation(commands, operation).map(run),
         AgentRef::Service(service) => task::service_task(service, operation).map(InvocationOrTask::Do),
         AgentRef::Fencing(_) | AgentRef::Other { .. } => {
             Err(NotRunnable::not_configured(format!("unsupported agent: {}", operation.agent)))
@@ -88,8 +89,18 @@ pub fn verdict(operation: &Operation, finished: &InvocationResult) -> (Outcome, 
     if outcome == Outcome::Ok || is_notified {
         return (Outcome::Ok, None);
     }
+    if operation.is_probe() && is_unproven(operation, finished) {
+        return (Outcome::Error, Some("its check fails, but only a stop shows that the service has ended".to_owned()));
+    }
     let reason = failure_reason(operation, finished, outcome);
     (reported_outcome(operation.name, outcome), reason)
+}
+
+/// Returns `true` if only a failed `check` suggests that a service has ended, which the cluster has run.
+pub(crate) fn is_unproven(operation: &Operation, finished: &InvocationResult) -> bool {
+    let outcome = outcome(operation, &finished.exit);
+    let is_plain = matches!(finished.exit, Exit::Code(_)) && !missing_program::lacks_program(outcome, finished);
+    outcome == Outcome::NotRunning && is_plain && operation.needs_proof()
 }
 
 /// Returns the outcome to report to the cluster. A notification always succeeds, so that no plan changes. Only its
@@ -134,10 +145,11 @@ fn failure_reason(operation: &Operation, finished: &InvocationResult, outcome: O
     let stderr = mask_secrets(operation, &finished.stderr);
     let missing = missing_program::find_message(&stderr).filter(|_| outcome == Outcome::NotRunning);
     let words = missing.map(str::to_owned).or_else(|| reason_of(&stderr));
+    let limit = operation.timeout + operation.stop_policy.extra_time;
     let reason = match (&finished.exit, words) {
-        (Exit::TimedOut, None) => Some(format!("did not finish within {:?} and was killed", operation.timeout)),
+        (Exit::TimedOut, None) => Some(format!("did not finish within {limit:?} and was killed")),
         (Exit::TimedOut, Some(words)) => {
-            Some(format!("did not finish within {:?} and was killed; last output: {words}", operation.timeout))
+            Some(format!("did not finish within {limit:?} and was killed; last output: {words}"))
         }
         (Exit::Signal(signal), None) => Some(format!("killed by signal {signal}")),
         (Exit::Signal(signal), Some(words)) => Some(format!("killed by signal {signal}: {words}")),
@@ -207,6 +219,7 @@ mod tests {
             expect: Outcome::Ok,
             is_recovery: false,
             last_seen: Default::default(),
+            stop_policy: Default::default(),
             tolerated_failures: None,
             extra_run: None,
             meta: std::collections::BTreeMap::new(),

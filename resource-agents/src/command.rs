@@ -49,6 +49,7 @@ pub fn invocation(commands: &CommandLines, operation: &Operation) -> Result<Invo
     let lasting = match operation.name {
         OperationName::Start => LeftoverPolicy::Kept(operation.resource.clone()),
         OperationName::Stop => LeftoverPolicy::Ended(operation.resource.clone(), STOPPED),
+        _ if operation.needs_proof() => LeftoverPolicy::Proven(operation.resource.clone(), NOT_RUNNING),
         _ if operation.interval.is_none() => LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING),
         _ => LeftoverPolicy::Followed(operation.resource.clone(), operation.pid_file()),
     };

@@ -11,12 +11,14 @@
 //! demote, both halves of a migration) end its recurring monitors and kill a running one. Probes, notifications and
 //! reloads interrupt a running monitor, which runs again after them, unless an order waits for its result. Every order
 //! gets a report, except a recurring monitor that is ended or replaced before its first result. After a failed stop, a
-//! monitor checks whether the service still runs, before the failure is reported ([`failed_stop`]).
+//! monitor checks whether the service still runs, before the failure is reported ([`failed_stop`]). Stopped services
+//! are checked in turn, and any order interrupts that ([`search`]).
 
 mod answered;
 mod failed_stop;
 mod queue;
 mod queues;
+mod search;
 #[cfg(test)]
 mod tests;
 
@@ -26,17 +28,19 @@ use crate::log::{CallOutput, LogLine};
 use crate::missing_program::lacks_program;
 use crate::operation::{ActionReport, Operation, OrderId};
 use crate::outcome::Outcome;
+use crate::stop_policy::KILL_TIME;
 use crate::task::ServiceTask;
 use answered::AnsweredOrders;
 use config::{OperationName, ResourceId};
 use failed_stop::{FailedStop, SeenServices};
 use queue::{Lane, NextInvocation, Queue};
 use queues::Queues;
+use search::Search;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
-pub use failed_stop::STOP_CHECK_TIME;
+pub use search::SearchedServices;
 
 /// Time after an invocation's timeout in which it may still report its end. Then the executor counts it as timed out.
 const REPORT_GRACE: Duration = Duration::from_secs(3);
@@ -46,12 +50,14 @@ struct Verdict {
     outcome: Outcome,
     reason: Option<String>,
     lacks_program: bool,
+    /// `true` if a check has failed, but the end of the service has [no proof](Operation::needs_proof).
+    is_unproven: bool,
     log: Vec<LogLine>,
 }
 
 impl Verdict {
     fn new(outcome: Outcome, reason: Option<String>) -> Verdict {
-        Verdict { outcome, reason, lacks_program: false, log: Vec::new() }
+        Verdict { outcome, reason, lacks_program: false, is_unproven: false, log: Vec::new() }
     }
 }
 
@@ -106,6 +112,8 @@ pub enum Input {
     /// The host is short of processor time, memory or disk bandwidth. For this time, starts, stops and probes wait
     /// while many invocations run.
     Strained(Duration),
+    /// Search for these services from now on.
+    Search(SearchedServices),
     /// The time of [`Executor::deadline`] has come.
     Wake,
 }
@@ -113,7 +121,7 @@ pub enum Input {
 /// Action that the executor requests.
 #[derive(Clone, Debug)]
 pub enum Output {
-    /// Run this program. [`Input::InvocationDone`] must always follow, within the invocation's timeout plus one second.
+    /// Run this program. [`Input::InvocationDone`] must always follow, soon after its timeout and its extra time.
     Start {
         /// Identifies the invocation.
         id: InvocationId,
@@ -154,6 +162,7 @@ pub struct Executor {
     /// Time for which each running order has waited.
     queued: BTreeMap<OrderId, Duration>,
     seen: SeenServices,
+    search: Search,
     answered: AnsweredOrders,
     /// Addresses of this node. No agent may remove them.
     own_addresses: BTreeSet<IpAddr>,
@@ -178,6 +187,10 @@ struct RunningInvocation {
 enum InvocationPurpose {
     /// The invocation runs this order.
     Order(OrderId),
+    /// The stop of this order has failed: the invocation kills the processes of the resource, and repeats the stop.
+    SecondStop(OrderId, Box<FailedStop>),
+    /// The invocation is a check of the search.
+    Search,
     /// The stop of this order has failed: the invocation checks whether the service still runs.
     FailedStop(OrderId, Box<FailedStop>),
     /// The invocation is a run of the recurring monitor with this interval.
@@ -192,7 +205,7 @@ impl Executor {
     pub fn order_of(&self, invocation: InvocationId) -> Option<OrderId> {
         match self.running.get(&invocation)?.purpose {
             InvocationPurpose::Order(order) => Some(order),
-            InvocationPurpose::FailedStop(..) | InvocationPurpose::Recurring(_) | InvocationPurpose::Nobody => None,
+            _ => None,
         }
     }
 
@@ -205,6 +218,7 @@ impl Executor {
             running: BTreeMap::new(),
             queued: BTreeMap::new(),
             seen: SeenServices::default(),
+            search: Search::default(),
             answered: AnsweredOrders::default(),
             own_addresses: BTreeSet::new(),
             strained_until: None,
@@ -253,10 +267,12 @@ impl Executor {
                 all.filter(|(at, it)| *at == 0 || it.has_own_events()).for_each(|(_, it)| it.run_soon(now));
             }
             Input::Strained(time) => self.strained_until = self.strained_until.max(Some(now + time)),
+            Input::Search(services) => self.search.set_services(now, services),
             Input::Wake => {}
         }
         self.give_up_overdue(now, &mut out);
         self.start_due_invocations(now, &mut out);
+        self.continue_search(now, &mut out);
         self.queues.finish_step();
         out
     }
@@ -269,7 +285,7 @@ impl Executor {
         let due = self.queues.candidates().take_while(|_| free).filter_map(|(_, queue)| queue.next_due());
         let has_room = !free && self.running.len() < self.slots() + MAX_EXTRA_ORDERS;
         let held = self.queues.candidates().take_while(|_| has_room).filter_map(|(_, queue)| self.delayed_until(queue));
-        overdue.chain(due).chain(held).min()
+        overdue.chain(due).chain(held).chain(self.search_deadline()).min()
     }
 
     /// Returns the active recurring monitors by resource and interval.
@@ -289,8 +305,10 @@ impl Executor {
     #[must_use]
     pub fn unanswered_orders(&self) -> Vec<OrderId> {
         let running = self.running.values().filter_map(|running| match running.purpose {
-            InvocationPurpose::Order(order) | InvocationPurpose::FailedStop(order, _) => Some(order),
-            InvocationPurpose::Recurring(_) | InvocationPurpose::Nobody => None,
+            InvocationPurpose::Order(order)
+            | InvocationPurpose::SecondStop(order, _)
+            | InvocationPurpose::FailedStop(order, _) => Some(order),
+            InvocationPurpose::Recurring(_) | InvocationPurpose::Search | InvocationPurpose::Nobody => None,
         });
         let mut orders: Vec<OrderId> =
             running.chain(self.queues.candidates().flat_map(|(_, queue)| queue.orders())).collect();
@@ -328,6 +346,7 @@ impl Executor {
             return;
         }
         let resource = operation.resource.clone();
+        self.drop_invocation(now, &resource, |it| matches!(it, InvocationPurpose::Search), out);
         if operation.name.ends_monitors() {
             self.end_monitors(now, &resource, out);
         }
@@ -375,11 +394,22 @@ impl Executor {
         interval: Option<Duration>,
         out: &mut Vec<Output>,
     ) {
+        let is_meant =
+            |it: &_| matches!(it, InvocationPurpose::Recurring(found) if interval.is_none_or(|it| it == *found));
+        self.drop_invocation(now, resource, is_meant, out);
+    }
+
+    /// Kills the running invocation of a resource if it has such a purpose, and ignores its result.
+    fn drop_invocation(
+        &mut self,
+        now: Instant,
+        resource: &ResourceId,
+        is_meant: impl Fn(&InvocationPurpose) -> bool,
+        out: &mut Vec<Output>,
+    ) {
         let Some(id) = self.queues.all().get(resource).and_then(|queue| queue.running) else { return };
         let running = self.running.get_mut(&id).expect("a queue names a running invocation only while it runs");
-        if let InvocationPurpose::Recurring(found) = running.purpose
-            && interval.is_none_or(|wanted| wanted == found)
-        {
+        if is_meant(&running.purpose) {
             running.purpose = InvocationPurpose::Nobody;
             running.deadline = now + KILL_GRACE;
             out.push(Output::Kill(id));
@@ -404,7 +434,7 @@ impl Executor {
         for id in overdue {
             let running = self.running.remove(&id).expect("the list contains only running invocations");
             out.push(Output::Kill(id));
-            let elapsed = running.operation.timeout + REPORT_GRACE;
+            let elapsed = running.operation.timeout + running.operation.stop_policy.extra_time + REPORT_GRACE;
             let finished =
                 InvocationResult { exit: Exit::TimedOut, stdout: String::new(), stderr: String::new(), elapsed };
             self.finish_invocation(now, running, &finished, out);
@@ -422,16 +452,29 @@ impl Executor {
         let RunningInvocation { operation, purpose, .. } = running;
         self.queues.open(&operation.resource).running = None;
         let (outcome, reason) = call::verdict(&operation, finished);
+        if matches!(purpose, InvocationPurpose::Search) {
+            return self.finish_search(&operation, outcome, out);
+        }
         out.extend(call::output_to_log(&operation, finished, outcome).map(Output::Log));
         let log = call::failure_log(&operation, finished, outcome);
-        let verdict = Verdict { outcome, reason, lacks_program: lacks_program(outcome, finished), log };
+        let is_unproven = call::is_unproven(&operation, finished);
+        let verdict = Verdict { outcome, reason, lacks_program: lacks_program(outcome, finished), is_unproven, log };
         match purpose {
+            InvocationPurpose::SecondStop(order, stop) => {
+                let stop = FailedStop { second: Some(outcome), elapsed: stop.elapsed + finished.elapsed, ..*stop };
+                self.check_after_stop(now, order, stop, out);
+            }
             InvocationPurpose::FailedStop(order, stop) => {
                 self.answer_failed_stop(order, &stop, &verdict, finished.elapsed, out)
             }
             InvocationPurpose::Order(order) if operation.name == OperationName::Stop && outcome != Outcome::Ok => {
                 let (Verdict { reason, log, .. }, elapsed) = (verdict, finished.elapsed);
-                self.check_after_stop(now, order, FailedStop { operation, outcome, reason, elapsed, log }, out);
+                self.follow_failed_stop(
+                    now,
+                    order,
+                    FailedStop { operation, outcome, reason, elapsed, log, second: None },
+                    out,
+                );
             }
             InvocationPurpose::Order(order) => {
                 self.seen.update(&operation, outcome);
@@ -441,7 +484,7 @@ impl Executor {
                 self.seen.update(&operation, outcome);
                 self.finish_monitor(now, interval, &operation, verdict, finished.elapsed, out);
             }
-            InvocationPurpose::Nobody => {}
+            InvocationPurpose::Search | InvocationPurpose::Nobody => {}
         }
     }
 
@@ -472,7 +515,7 @@ impl Executor {
         &mut self,
         order: Option<OrderId>,
         operation: &Operation,
-        Verdict { outcome, reason, lacks_program, log }: Verdict,
+        Verdict { outcome, reason, lacks_program, is_unproven, log }: Verdict,
         elapsed: Duration,
         out: &mut Vec<Output>,
     ) {
@@ -485,10 +528,12 @@ impl Executor {
             expect: operation.expect,
             reason,
             lacks_program,
+            is_unproven,
             elapsed,
             queued: order.and_then(|it| self.queued.remove(&it)).unwrap_or_default(),
             log,
         };
+        self.search.record(operation, outcome);
         self.answered.remember(order, Some(report.clone()));
         out.push(Output::Report(report));
     }
@@ -543,8 +588,9 @@ impl Executor {
         self.last_invocation += 1;
         let id = InvocationId(self.last_invocation);
         self.queues.open(&operation.resource).running = Some(id);
-        self.running
-            .insert(id, RunningInvocation { deadline: now + operation.timeout + REPORT_GRACE, operation, purpose });
+        let killing = if matches!(purpose, InvocationPurpose::SecondStop(..)) { KILL_TIME } else { Duration::ZERO };
+        let deadline = now + operation.timeout + operation.stop_policy.extra_time + killing + REPORT_GRACE;
+        self.running.insert(id, RunningInvocation { deadline, operation, purpose });
         out.push(match work {
             InvocationOrTask::Run(invocation) => Output::Start { id, invocation },
             InvocationOrTask::Do(task) => Output::Do { id, task },
@@ -568,7 +614,7 @@ impl Executor {
             InvocationPurpose::Recurring(interval) => {
                 self.finish_monitor(now, interval, operation, verdict, Duration::ZERO, out)
             }
-            InvocationPurpose::FailedStop(..) | InvocationPurpose::Nobody => {}
+            _ => {}
         }
     }
 }

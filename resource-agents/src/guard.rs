@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 pub struct UnitGuards {
     /// Units of resources, by their names in the cluster file.
     pub units: BTreeMap<String, GuardedUnit>,
-    /// `true` if the node or the cluster is in maintenance mode. Then no unit is managed here.
+    /// `true` if the whole cluster is in maintenance mode. Then no unit is managed.
     pub is_lifted: bool,
 }
 

@@ -37,6 +37,8 @@ pub struct Invocation {
     pub stdin: Option<String>,
     /// Time after which the whole process group is killed.
     pub timeout: Duration,
+    /// Additional time for a stop whose service is still ending.
+    pub extra_time: Duration,
     /// Policy for processes that outlive the invocation.
     pub lasting: LeftoverPolicy,
 }
@@ -53,6 +55,7 @@ impl Invocation {
             user: None,
             stdin: None,
             timeout,
+            extra_time: Duration::ZERO,
             lasting: LeftoverPolicy::Free,
         }
     }
@@ -90,6 +93,11 @@ pub enum LeftoverPolicy {
     /// If the invocation exits with one of these codes, it reports that the service does not run. While processes of
     /// this resource remain, that counts as an error, so that a stop ends them before the next start.
     Checked(ResourceId, ExitCodes),
+    /// Like `Checked`. If the resource had processes of its own and all have ended, the result is
+    /// [`Exit::Reported`] with "not running".
+    Proven(ResourceId, ExitCodes),
+    /// The processes of this resource are ended before the invocation. Those that handle SIGTERM get its extra time.
+    Forced(ResourceId),
 }
 
 /// Ranges of exit codes.
@@ -107,6 +115,7 @@ impl fmt::Debug for Invocation {
             .field("user", &self.user)
             .field("stdin", &self.stdin.as_ref().map(|text| format!("{} bytes", text.len())))
             .field("timeout", &self.timeout)
+            .field("extra_time", &self.extra_time)
             .field("lasting", &self.lasting)
             .finish()
     }
@@ -136,7 +145,7 @@ pub enum Exit {
     Refused(String),
     /// The program could not be started.
     NotStarted(StartError),
-    /// Result of a [`crate::ServiceTask`]: the outcome and its reason, which may be empty.
+    /// Result of a [`crate::ServiceTask`], or of a look at the processes: the outcome and its reason, which may be empty.
     Reported(Outcome, String),
 }
 

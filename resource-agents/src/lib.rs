@@ -17,13 +17,14 @@ mod operation;
 mod outcome;
 mod reason;
 mod redact;
+mod stop_policy;
 mod task;
 mod unit;
 mod unit_properties;
 
 pub use address::{AddressLocation, Interface, is_host_address, locate_address};
 pub use advice::{Advice, AdvisedMonitor, find_pid_file};
-pub use executor::{Executor, ExecutorOptions, Input, MAX_ORDER_GAP, Output, STOP_CHECK_TIME};
+pub use executor::{Executor, ExecutorOptions, Input, MAX_ORDER_GAP, Output, SearchedServices};
 pub use guard::{GuardedUnit, UnitGuards};
 pub use invocation::{
     CHECK_URL_COMMAND, Exit, ExitCodes, Invocation, InvocationId, InvocationResult, LeftoverPolicy, OUTPUT_LIMIT,
@@ -36,6 +37,7 @@ pub use operation::{ActionReport, Operation, OrderId};
 pub use outcome::Outcome;
 pub use reason::{REASON_LIMIT, reason_of, single_line};
 pub use redact::{Mask, redact, redact_env, redact_values};
+pub use stop_policy::{STOP_CHECK_TIME, StopPolicy};
 pub use task::{ServiceAction, ServiceTask};
 pub use unit::UnitState;
 pub use unit_properties::UnitProperties;

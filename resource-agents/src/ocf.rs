@@ -183,6 +183,7 @@ mod tests {
             expect: Outcome::Ok,
             is_recovery: false,
             last_seen: Default::default(),
+            stop_policy: Default::default(),
             tolerated_failures: None,
             extra_run: None,
             meta: BTreeMap::new(),

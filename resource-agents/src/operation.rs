@@ -3,6 +3,7 @@
 use crate::last_seen::LastSeen;
 use crate::log::LogLine;
 use crate::outcome::Outcome;
+use crate::stop_policy::StopPolicy;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -41,9 +42,13 @@ pub struct Operation {
     /// Time after the order of a recurring monitor at which it runs regardless of its interval: `min-healthy-time`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub extra_run: Option<Duration>,
-    /// For a stop: what the cluster knows about the service. It decides whether a check can excuse a failed stop.
+    /// For a stop, and for the probe of a managed service: what the cluster knows about the service. It decides whether
+    /// a check can show its end.
     #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
     pub last_seen: LastSeen,
+    /// Rules for a stop that is slow or fails.
+    #[serde(default, skip_serializing_if = "StopPolicy::is_default")]
+    pub stop_policy: StopPolicy,
 }
 
 impl Operation {
@@ -69,6 +74,14 @@ impl Operation {
     pub fn is_probe(&self) -> bool {
         self.name == OperationName::Monitor && self.interval.is_none()
     }
+
+    /// Returns `true` for a `check` whose failure does not show the end of its service. The cluster has run the service,
+    /// and a command such as `curl -f` also fails while it hangs.
+    pub(crate) fn needs_proof(&self) -> bool {
+        self.name == OperationName::Monitor
+            && self.last_seen >= LastSeen::Running
+            && matches!(self.agent, AgentRef::Command(_))
+    }
 }
 
 /// Identifies an order. An executor answers a known ID from its memory, so IDs must never repeat.
@@ -78,7 +91,7 @@ pub struct OrderId(pub u128);
 /// Result of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ActionReport {
-    /// Order that requested the operation; `None` if a recurring monitor reports a change.
+    /// Order that requested the operation; `None` if a recurring monitor or the search reports a change.
     pub order: Option<OrderId>,
     /// Name of the resource.
     pub resource: ResourceId,
@@ -96,6 +109,9 @@ pub struct ActionReport {
     /// `true` if the agent or one of its programs could not run, although the outcome does not show this.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_program: bool,
+    /// `true` if a `check` has failed, which does not prove that the service has ended.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unproven: bool,
     /// Running time.
     pub elapsed: Duration,
     /// Time for which the order has waited on its node before it ran.
@@ -110,8 +126,21 @@ impl ActionReport {
     /// Returns an expected result for which no agent has run.
     #[must_use]
     pub fn assumed(resource: ResourceId, name: OperationName, interval: Option<Duration>, outcome: Outcome) -> Self {
-        let ((order, reason, lacks_program, elapsed, queued, log), expect) = (Default::default(), outcome);
-        ActionReport { order, resource, name, interval, outcome, expect, reason, lacks_program, elapsed, queued, log }
+        let ((order, reason, lacks_program, is_unproven, elapsed, queued, log), expect) = (Default::default(), outcome);
+        ActionReport {
+            order,
+            resource,
+            name,
+            interval,
+            outcome,
+            expect,
+            reason,
+            lacks_program,
+            is_unproven,
+            elapsed,
+            queued,
+            log,
+        }
     }
 
     /// Returns the reason if this is the result of a notification that has failed. Its outcome does not show this.
@@ -133,6 +162,12 @@ impl ActionReport {
     #[must_use]
     pub fn cannot_check(&self) -> bool {
         self.name == OperationName::Monitor && (self.outcome.is_agent_error() || self.lacks_program)
+    }
+
+    /// Returns `true` if the search of an executor requests a probe with this report.
+    #[must_use]
+    pub fn is_from_search(&self) -> bool {
+        self.is_probe() && self.order.is_none()
     }
 
     /// Returns `true` if this is the result of a probe.

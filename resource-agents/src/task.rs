@@ -25,6 +25,12 @@ pub struct ServiceTask {
     pub action: ServiceAction,
     /// Time after which the task has failed.
     pub timeout: Duration,
+    /// Additional time for a stop whose service is still ending.
+    pub extra_time: Duration,
+    /// `true` for a stop that must kill the processes of the service at once.
+    pub is_forced: bool,
+    /// `true` for a check that must also find a service that an operator has started again.
+    pub is_probe: bool,
     /// Call of the OCF agent inside a container. With [`ServiceAction::Check`], it can be any operation that needs a
     /// running container, such as a promotion.
     pub agent: Option<Invocation>,
@@ -51,6 +57,19 @@ pub enum ServiceAction {
     Stop,
     /// Check whether the service is running.
     Check,
+}
+
+impl ServiceAction {
+    /// Returns the outcome of this action for a container whose engine fails. Each start is recorded first, so without a
+    /// record since the boot, no container runs: the node only cannot run one.
+    #[must_use]
+    pub fn without_engine(self, has_record: bool) -> Outcome {
+        match self {
+            _ if has_record => Outcome::Error,
+            ServiceAction::Stop => Outcome::Ok,
+            ServiceAction::Start | ServiceAction::Check => Outcome::NotInstalled,
+        }
+    }
 }
 
 /// Returns the task that performs `operation` on `service`.
@@ -88,5 +107,16 @@ pub(crate) fn service_task(service: &Service, operation: &Operation) -> Result<S
         (Service::Container(container), Some(number)) => Service::Container(Box::new(container.replica(number))),
         _ => service.clone(),
     };
-    Ok(ServiceTask { resource, service, action, timeout, agent, expect: operation.expect, is_unmanaged: false })
+    Ok(ServiceTask {
+        resource,
+        service,
+        action,
+        timeout,
+        extra_time: operation.stop_policy.extra_time,
+        is_forced: false,
+        is_probe: operation.is_probe(),
+        agent,
+        expect: operation.expect,
+        is_unmanaged: false,
+    })
 }

@@ -13,6 +13,7 @@ pub mod drbd;
 pub mod jobs;
 pub mod network_managers;
 pub mod ocf_contract;
+pub mod one_copy;
 pub mod output;
 pub mod ownership;
 pub mod planned_work;

@@ -309,6 +309,7 @@ pub(crate) fn record_result(
         reason: None,
         elapsed: Duration::from_millis(10),
         lacks_program: false,
+        is_unproven: false,
         queued: Default::default(),
         log: Vec::new(),
     };

@@ -40,6 +40,7 @@ pub(crate) fn execute_action(scene: &mut ClusterState, kind: &ActionKind, outcom
                 reason: None,
                 elapsed: Duration::from_millis(10),
                 lacks_program: false,
+                is_unproven: false,
                 queued: Default::default(),
                 log: Vec::new(),
             };

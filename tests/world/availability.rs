@@ -49,6 +49,7 @@ pub(crate) struct Workload {
     next: Option<u64>,
     /// Number of status queries in a row that have shown a cluster at rest.
     rests: u32,
+    has_hung: bool,
 }
 
 impl Workload {
@@ -65,6 +66,7 @@ impl Workload {
             last: 0,
             next: None,
             rests: 0,
+            has_hung: false,
         }
     }
 
@@ -189,9 +191,20 @@ impl World {
                 services.break_unit(unit, up.len(), fails_to_start);
                 (*last, *next) = (now + rng.u64(..120 * SECOND), None);
             }
-            Fault::Repair(host) => services.broken.retain(|(_, on), _| host.is_some_and(|it| it != *on)),
+            Fault::Hang(unit) if !up.contains(&false) => services.hang(unit, intent),
+            Fault::BreakEngine(host) => services.break_engine(host, intent),
+            Fault::SlowStop(unit) => services.slow_stop = Some((unit + 1, rng.u64(25 * SECOND..50 * SECOND))),
+            Fault::Hang(_) | Fault::Wait => {}
+            Fault::Repair(host) => {
+                services.broken.retain(|(_, on), _| host.is_some_and(|it| it != *on));
+                (services.broken_engines, services.slow_stop) = Default::default();
+            }
             Fault::StopByHand(unit) => services.stop_by_hand(unit, intent, rng),
-            Fault::StartByHand(unit) => services.start_by_hand(unit, intent, &up, rng),
+            Fault::StartByHand(unit) => {
+                services.start_by_hand(unit, intent, &up, rng);
+                let verdict = law::no_service_runs_twice(services);
+                self.record_violation(verdict);
+            }
             Fault::Return(at) => {
                 self.machines[at].stays_down = false;
                 self.start_daemon(at, self.machines[at].boots);

@@ -15,6 +15,7 @@ use crate::operators::RequestKind;
 use crate::services::{
     self, AgentCall, FailureRates, ServiceAction, draw_fence_result, draw_read_result, draw_service_result,
 };
+use crate::services::{needs_proof, with_proof};
 use crate::store::StoreAction;
 use crate::trace::{Detail, note};
 use crate::watchdog::{self, WatchdogAction};
@@ -427,6 +428,7 @@ impl World {
                 self.queue_for_ring(at, membership::Input::Reconfigure(to));
                 self.close_unknown_links(at);
             }
+            Effect::Do { key, task } if self.workload.is_some() => self.start_workload_task(at, key, &task),
             Effect::Do { key, task } => self.start_drawn_task(at, key, &task),
             Effect::Ask(question) => {
                 // The scheduler runs on its own thread, so other events may come before its reply.
@@ -445,7 +447,11 @@ impl World {
                 let input = Box::new(membership::Input::Leave);
                 self.clock.schedule_after(GOODBYE_TIME, WorldEvent::ToRing { at, run_id: daemon.run_id, input });
             }
-            Effect::Start { key, invocation } => self.start_invocation(at, key, &invocation),
+            Effect::Start { key, invocation } => {
+                self.start_invocation(at, key, &invocation);
+                let running = self.machines[at].daemon.as_mut().and_then(|it| it.invocations.get_mut(&key));
+                running.into_iter().for_each(|it| it.needs_proof = needs_proof(&invocation));
+            }
             Effect::Terminate(key, _) if self.planned.is_some() => {
                 self.terminate_planned_job();
                 self.kill_invocation(at, key);
@@ -644,7 +650,7 @@ impl World {
         let now = self.clock.now();
         let Some(daemon) = &mut self.machines[at].daemon else { return };
         let run_id = daemon.run_id;
-        daemon.invocations.insert(key, RunningInvocation { call, exit: fate.exit, since: now });
+        daemon.invocations.insert(key, RunningInvocation { call, exit: fate.exit, since: now, needs_proof: false });
         if let Some(acts) = fate.acts {
             self.clock.schedule_after(acts, WorldEvent::InvocationActs { at, run_id, key });
         }
@@ -750,6 +756,7 @@ impl World {
         };
         let exit = self.invocation_exit(at, &invocation);
         let exit = self.record_stop_result(run_id, invocation.call, exit);
+        let exit = if invocation.needs_proof && self.workload.is_none() { with_proof(exit) } else { exit };
         note!(self, Some(at), "invocation {key:?} {:?} ends: {exit:?}", invocation.call);
         if self.mutation == Some(Mutation::LosesAnswers) && self.settling.is_some() && at == 0 {
             return;

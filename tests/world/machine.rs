@@ -106,4 +106,6 @@ pub(crate) struct RunningInvocation {
     pub(crate) call: AgentCall,
     pub(crate) exit: Exit,
     pub(crate) since: u64,
+    /// `true` if the runner must report that the processes of the service have ended.
+    pub(crate) needs_proof: bool,
 }

@@ -10,7 +10,7 @@ use crate::store::StoreAction;
 use crate::watchdog::WatchdogAction;
 use config::DeviceAction;
 use fastrand::Rng;
-use resource_agents::{Exit, Invocation};
+use resource_agents::{Exit, Invocation, LeftoverPolicy, Outcome};
 use std::time::Duration;
 
 /// Name of the simulated fence agent.
@@ -129,6 +129,16 @@ impl AgentCall {
         let name = words.next()?;
         resources.iter().position(|resource| *resource == name).map(|resource| AgentCall::Service(verb, resource))
     }
+}
+
+/// Returns `true` for a check after which the runner looks at the processes of the service.
+pub(crate) fn needs_proof(invocation: &Invocation) -> bool {
+    matches!(invocation.lasting, LeftoverPolicy::Proven(..))
+}
+
+/// Returns the result of such a check for a service with processes of its own, whose check is never wrong.
+pub(crate) fn with_proof(exit: Exit) -> Exit {
+    if matches!(exit, Exit::Code(1 | 7)) { Exit::Reported(Outcome::NotRunning, String::new()) } else { exit }
 }
 
 /// Returns a parameter of a fence agent call.
@@ -268,7 +278,9 @@ pub(crate) fn draw_fence_result(rng: &mut Rng, mood: DeviceBehaviour, timeout: D
 
 #[cfg(test)]
 mod tests {
-    use super::{AgentCall, DeviceBehaviour, FailureRates, ServiceAction, draw_fence_result, draw_service_result};
+    use super::{
+        AgentCall, DeviceBehaviour, FENCE_AGENT, FailureRates, ServiceAction, draw_fence_result, draw_service_result,
+    };
     use fastrand::Rng;
     use resource_agents::{Exit, Invocation};
     use std::time::Duration;

@@ -2,6 +2,7 @@
 //! them. This shows that the simulation is effective, without test code in the product.
 
 mod answers;
+mod availability;
 mod files;
 pub mod later_release;
 mod planned;
@@ -32,8 +33,11 @@ pub struct MutantsOptions {
     /// Plant bugs for the judge of answers
     #[arg(long, conflicts_with_all = ["files", "planned"])]
     answers: bool,
+    /// Plant bugs for the laws of availability
+    #[arg(long, conflicts_with_all = ["files", "planned", "answers"])]
+    availability: bool,
     /// Switch off each rule of replication, for the model checker
-    #[arg(long, conflicts_with_all = ["files", "planned", "answers", "seeds"])]
+    #[arg(long, conflicts_with_all = ["files", "planned", "answers", "availability", "seeds"])]
     replication: bool,
 }
 
@@ -108,6 +112,13 @@ const ANSWERS: Simulation = Simulation {
     ..PLANNED
 };
 
+const AVAILABILITY: Simulation = Simulation {
+    mutants: availability::MUTANTS,
+    sources: "",
+    arguments: &["--package", "paceline-world", "--test", "sim", "--", "--availability"],
+    ..PLANNED
+};
+
 /// Runs the mutants. Returns `true` if each of them was detected.
 pub fn run(options: &MutantsOptions) -> Result<bool> {
     if options.replication {
@@ -117,6 +128,8 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
         FILES
     } else if options.answers {
         ANSWERS
+    } else if options.availability {
+        AVAILABILITY
     } else if options.planned {
         PLANNED
     } else {

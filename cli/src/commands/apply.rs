@@ -58,8 +58,9 @@ pub(crate) struct ApplyOptions {
 }
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
-    let file = ClusterFile::read(&args.file)?;
+    let mut file = ClusterFile::read(&args.file)?;
     if args.offline {
+        file.accept_leftovers(|| context.connect());
         return set_addresses(&file, args.how.run, context);
     }
     let base = args.base.map(DraftBase::from_revision).or_else(|| draft::read_base(&file.text));
@@ -97,6 +98,7 @@ pub(super) fn apply_file(
 ) -> Result<(), Failure> {
     let (RunOptions { dry_run, wait, yes }, results) = (how.run, context.output);
     let context = &Context { place: context.place.clone(), output: &results.for_texts(how.json) };
+    file.accept_leftovers(|| context.connect());
     if !how.force {
         let may_run = context.place.is_this_host() && !dry_run;
         file.check_with_agents(None, if may_run { AgentCheck::Parameters } else { AgentCheck::Descriptions });

@@ -200,6 +200,9 @@ impl EditRequest<'_> {
         context: &Context<'_>,
     ) -> Result<ClusterFile, Failure> {
         let mut file = ClusterFile::from_text(shown, new);
+        if self.how.file.is_none() {
+            file.accept_leftovers(|| context.connect());
+        }
         let is_understood = file.parsed.config.is_some();
         if !self.how.force {
             let may_run = self.how.is_cluster_change() && context.place.is_this_host();
@@ -306,7 +309,7 @@ impl EditRequest<'_> {
         for attempt in 0..TRIES {
             std::thread::sleep(PAUSE_STEP * attempt);
             let (text, base) = client.request_config_text()?;
-            let old = ClusterFile::from_text(ACTIVE_CONFIG, text);
+            let old = ClusterFile::from_stored(ACTIVE_CONFIG, text);
             let new = self.edit_text(&old.text, context)?;
             if new == old.text {
                 context.output.line("nothing changed: already up to date");

@@ -4,7 +4,7 @@
 use super::{Context, WAIT_TIMEOUT};
 pub(super) use api::ExpectedResult;
 use api::control::EventQuery;
-use api::summary::{ClusterActivity, InstanceSummary, ResourceSummary, Summary};
+use api::summary::{ClusterActivity, InstanceSummary, ResourceCondition, ResourceSummary, Summary};
 use client::{Client, Failure, running_situation, wall_ms};
 use config::ResourceId;
 use std::borrow::Cow;
@@ -202,8 +202,9 @@ fn await_promotions(
 fn follow_procedures(client: &mut Client, context: &Context<'_>) -> Result<(), Failure> {
     let mut shown = Vec::new();
     while client.wait_idle(PROGRESS_INTERVAL).is_err() {
-        let Summary { procedures, quorum, .. } = request_status_once_joined(client)?;
-        if procedures.is_empty() || !quorum.quorate {
+        let Summary { procedures, quorum, resources, .. } = request_status_once_joined(client)?;
+        let is_stopping = resources.iter().any(|it| it.state == ResourceCondition::Stopping);
+        if procedures.is_empty() && !is_stopping || !quorum.quorate {
             break;
         }
         procedures.iter().filter(|text| !shown.contains(*text)).for_each(|text| context.output.note(text));

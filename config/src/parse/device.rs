@@ -55,7 +55,7 @@ pub(super) fn read(
         if device.uses_reservations() && keys.len() < device.plugs.len() {
             let message = format!("each node of {} needs a key of its own, other than 0", fields.subject);
             let hint = "write hexadecimal keys: nodes = { alpha = \"1\", beta = \"2\" }".to_owned();
-            report.error(fields.span_of("nodes"), message, Some(hint));
+            report.reject_new(fields.span_of("nodes"), message, Some(hint));
         }
         check_line_breaks(&fields, report);
         check_self_reset(&device, &fields, report);

@@ -6,6 +6,7 @@
 use crate::{Cib, Cluster};
 use config::{NodeId, NodeMode, ResourceId, TargetRole};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// Override of the cluster file, or a similar setting in it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,7 +57,8 @@ impl Cluster<'_> {
         let unmanaged = self.definitions.possibly_unmanaged().iter();
         let unmanaged =
             unmanaged.filter(|it| self.config.resources.contains_key(*it) && !self.definitions.may_be_managed(it));
-        let unmanaged = unmanaged.cloned().map(ActiveOverride::Unmanaged);
+        let held = BTreeSet::from_iter(overrides.held.iter().map(|(name, _)| name));
+        let unmanaged = unmanaged.filter(|it| !held.contains(it)).cloned().map(ActiveOverride::Unmanaged);
         let maintenance = self.definitions.properties.maintenance_mode.then_some(ActiveOverride::Maintenance);
         modes.chain(roles).chain(moves).chain(bans).chain(tickets).chain(unmanaged).chain(maintenance).collect()
     }

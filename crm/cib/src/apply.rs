@@ -78,6 +78,15 @@ pub enum ChangeNews {
         /// Name of the node; `None` for all.
         node: Option<NodeId>,
     },
+    /// The search of a node has made a probe due.
+    Doubted {
+        /// Node that must be probed.
+        node: NodeId,
+        /// Name of the resource.
+        resource: ResourceId,
+        /// Finding of the search.
+        reason: String,
+    },
     /// A restart of these resources was requested.
     Restart(ResourceList),
     /// Fencing of a node was requested.
@@ -277,6 +286,7 @@ impl Cib {
                 if self.follow_survivors() && context.quorate {
                     self.create_version(context);
                 }
+                self.update_held(&news, context);
                 match (&unmanaged, &news) {
                     (Some(before), ChangeNews::Configured(renames)) => self.follow_command(before, renames),
                     (Some(before), _) => self.follow_command(before, &Renames::new()),

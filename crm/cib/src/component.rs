@@ -38,6 +38,7 @@ impl Cib {
         overrides.moves.retain(|id, _| has(id));
         overrides.bans.retain(|id, _| has(id));
         overrides.passing_moves.retain(has);
+        overrides.held.retain(|(id, _)| has(id));
         overrides.protections.retain(|it| it.resource().is_none_or(has));
         attributes.resource_utilization.retain(|id, _| has(id));
         jobs.retain(|name, _| config.jobs.contains_key(name) || !self.config.jobs.contains_key(name));

@@ -62,6 +62,7 @@ pub(crate) fn start(place: &str) -> Operation {
         expect: Outcome::Ok,
         is_recovery: false,
         last_seen: Default::default(),
+        stop_policy: Default::default(),
         tolerated_failures: None,
         extra_run: None,
         meta: BTreeMap::new(),
@@ -89,6 +90,7 @@ fn result(order: u64, name: OperationName, outcome: Outcome, wall_ms: u64) -> Ci
         reason: None,
         elapsed: Duration::ZERO,
         lacks_program: false,
+        is_unproven: false,
         queued: Default::default(),
         log: Vec::new(),
     };

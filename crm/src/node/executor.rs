@@ -2,9 +2,9 @@
 
 use super::{Effect, Member, PartOutput};
 use crate::shell::Moment;
-use cib::{Cib, ServiceNames};
+use cib::{Cib, Definitions, ServiceNames};
 use config::{Address, AgentRef, Config, OperationName, ResourceId, Service};
-use resource_agents::{Executor, GuardedUnit, InvocationId, Operation, OrderId};
+use resource_agents::{Executor, GuardedUnit, InvocationId, Operation, OrderId, SearchedServices};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -18,12 +18,13 @@ pub(crate) struct LocalExecutor {
     pub(crate) local_addresses: BTreeSet<IpAddr>,
     /// Resources for which this node may run monitors, and the names of their services.
     monitored: (Arc<Config>, ServiceNames),
+    searched: SearchList,
 }
 
 impl LocalExecutor {
     pub(crate) fn new(executor: Executor, cib: &Cib) -> LocalExecutor {
         let monitored = (Arc::clone(&cib.definitions), cib.durable.service_names.clone());
-        LocalExecutor { executor, local_addresses: BTreeSet::new(), monitored }
+        LocalExecutor { executor, local_addresses: BTreeSet::new(), monitored, searched: SearchList::default() }
     }
 
     pub(crate) fn is_pacing(&self) -> bool {
@@ -91,19 +92,57 @@ impl LocalExecutor {
         }
     }
 
+    /// Updates the services for which this node searches.
+    pub(crate) fn update_search(&mut self, member: &mut Member, now: Moment) {
+        if let Some(services) = self.searched.follow(member.cib()) {
+            self.step(member, now, resource_agents::Input::Search(services));
+        }
+    }
+
     pub(crate) fn step(&mut self, member: &mut Member, now: Moment, input: resource_agents::Input) {
         let outputs = self.executor.step(now.at, input);
         member.outputs.extend(outputs.into_iter().map(PartOutput::Executor));
     }
 }
 
-/// Returns the units of all resources.
-pub(crate) fn guarded_units(cib: &Cib) -> BTreeMap<String, GuardedUnit> {
+/// Definitions from which an executor has got its last list of services to search for.
+#[derive(Debug, Default)]
+pub(crate) struct SearchList(Option<(Definitions, ServiceNames)>);
+
+impl SearchList {
+    /// Returns the next list, if the definitions have changed.
+    pub(crate) fn follow(&mut self, cib: &Cib) -> Option<SearchedServices> {
+        let (definitions, names) = (&cib.definitions, &cib.durable.service_names);
+        let is_known = self.0.as_ref().is_some_and(|it| Arc::ptr_eq(&it.0, definitions) && it.1 == *names);
+        if is_known || !cib.has_one_copy_rules() {
+            return None;
+        }
+        let service = |name: &ResourceId| names.service_of(name);
+        let last = self.0.replace((definitions.clone(), names.clone()));
+        let is_redefined = |name: &&ResourceId| {
+            last.as_ref().is_some_and(|(old, old_names)| {
+                let before = old_names.resource_of(&service(name));
+                let was_defined = old.resources.contains_key(&before);
+                let was_other_service = || old.resources.contains_key(*name);
+                if was_defined { !old.has_same_probe(&before, definitions, name) } else { was_other_service() }
+            })
+        };
+        let redefined = cib.config.resources.keys().filter(is_redefined).map(service).collect();
+        let all = BTreeSet::from_iter(cib.config.resources.keys().map(service));
+        let unmanaged = if cib.definitions.properties.maintenance_mode { all.clone() } else { unmanaged_services(cib) };
+        Some(SearchedServices { all, unmanaged, redefined })
+    }
+}
+
+/// Returns the units of all resources. A node `in_maintenance` has its instances of clones unmanaged too: all else that
+/// runs there is unmanaged everywhere.
+pub(crate) fn guarded_units(cib: &Cib, in_maintenance: bool) -> BTreeMap<String, GuardedUnit> {
     let definitions = &cib.definitions;
     let guarded = |(id, agent): (&ResourceId, &AgentRef)| {
         let AgentRef::Service(Service::Unit(unit)) = agent else { return None };
         let outermost = ResourceId::new(&definitions.enclosing_chain(id.as_str()).first()?.id).ok()?;
         let is_managed = definitions.may_be_managed(id) && !cib.status.by_rules.resources.contains(id);
+        let is_managed = is_managed && !(in_maintenance && definitions.instance_limit(id).is_none());
         Some((unit.clone(), GuardedUnit { resource: id.clone(), outermost, is_managed }))
     };
     cib.config.resources.iter().filter_map(guarded).collect()

@@ -332,6 +332,7 @@ pub(crate) fn summary_context(member: &Member, now: Moment, left: WorkLeft) -> S
         behind: member.pacing.members_behind(),
         awaited: member.controller.awaited_members(),
         restarting: Vec::new(),
+        slow_stops: Vec::new(),
         slow_orders: Vec::new(),
         wall_ms: now.wall_ms,
     }

@@ -196,6 +196,7 @@ impl Node {
         SummarySource {
             context: crate::summary::SummaryContext {
                 restarting: self.returns.planned_restarts().cloned().collect(),
+                slow_stops: self.member.journal.slow_stops(self.cib(), now),
                 slow_orders: self.member.journal.slow_orders(self.cib(), now),
                 ..super::member::summary_context(&self.member, now, self.member.work_left())
             },

@@ -3,9 +3,9 @@
 
 use super::{Situation, notify};
 use cib::{Activity, Definition, History};
-use config::{NodeId, OperationName, ResourceId};
+use config::{NodeId, OnFail, OperationName, ResourceId};
 use notify::NotificationData;
-use resource_agents::{LastSeen, Operation, Outcome, find_pid_file};
+use resource_agents::{LastSeen, Operation, Outcome, StopPolicy, find_pid_file};
 use scheduler::facts::{Facts, digest, operation};
 use scheduler::graph::Carrier;
 use scheduler::index::{NodeIx, ResourceIx};
@@ -132,10 +132,16 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             extra_run: super::healthy_time::min_healthy_time(self.facts, like)
                 .filter(|_| interval.is_some() && expect.is_running()),
             last_seen: LastSeen::Stopped,
+            stop_policy: StopPolicy::default(),
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
-        if name == OperationName::Stop {
+        let is_managed = self.facts[at].managed && !self.facts[place].maintenance;
+        if name == OperationName::Stop || operation.is_probe() && is_managed && self.situation.cib.has_one_copy_rules()
+        {
             operation.last_seen = history.map(|it| it.last_seen).unwrap_or_default();
+        }
+        if name == OperationName::Stop && is_managed {
+            operation.stop_policy = self.stop_policy(&operation, like, history);
         }
         if interval.is_some() {
             let named = resource.meta_attributes.pid_file.clone().or_else(|| find_pid_file(&operation.params));
@@ -143,6 +149,15 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             operation.meta.extend(path.map(|it| (Operation::PID_FILE.to_owned(), it)));
         }
         Ok((operation, fingerprint))
+    }
+
+    /// Returns the rules for a stop. Only a service that has not failed gets more time than its timeout. With
+    /// `on-fail = "block"`, the operator wants to see what a failed stop has left.
+    fn stop_policy(&self, stop: &Operation, at: ResourceIx, history: Option<&History>) -> StopPolicy {
+        let is_planned = self.situation.quorum.quorate && history.is_some_and(|it| it.activity() == Activity::Active);
+        let planned = is_planned.then(|| StopPolicy::planned(&stop.agent, stop.timeout));
+        let on_fail = operation::options(self.facts, at, OperationName::Stop.as_str(), 0).on_fail;
+        StopPolicy { may_kill: on_fail.is_none_or(|it| it == OnFail::Fence), ..planned.unwrap_or_default() }
     }
 
     /// Like [`CallBuilder::build_operation`], for a call that is in no schedule.

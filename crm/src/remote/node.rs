@@ -330,6 +330,7 @@ impl RemoteNode {
                 self.effects.push(RemoteEffect::Send(member, FromRemote::QueryReply(refusal.json)));
             }
             ToRemote::Keys(_) => {}
+            ToRemote::Search(services) => self.step_executor(now, resource_agents::Input::Search(services)),
             ToRemote::CheckWatchdog(id, path) => self.effects.push(RemoteEffect::CheckWatchdog(member, id, path)),
             ToRemote::File(text) => self.effects.push(RemoteEffect::File(text)),
         }
@@ -457,7 +458,8 @@ impl RemoteNode {
                 Output::Kill(id) => self.effects.push(RemoteEffect::Kill(id)),
                 Output::Log(output) => self.effects.push(RemoteEffect::Log(output)),
                 Output::Report(mut report) => {
-                    let started = self.services.record_result(&mut report).map(Box::new);
+                    let started = (!report.is_from_search()).then(|| self.services.record_result(&mut report));
+                    let started = started.flatten().map(Box::new);
                     self.report(RemoteReport::Result { report, wall_ms: now.wall_ms, started });
                 }
             }

@@ -27,6 +27,8 @@ pub(crate) struct SummaryContext {
     pub(crate) view: Option<View>,
     /// Orders that have had no result for some time, with this time, the oldest first.
     pub(crate) slow_orders: Vec<(String, Duration)>,
+    /// Descriptions of the planned stops that take long.
+    pub(crate) slow_stops: Vec<String>,
     /// DC, once synchronised.
     pub(crate) dc: Option<NodeId>,
     /// Quorum state, once synchronised.
@@ -98,6 +100,7 @@ pub(crate) fn summarize(
                 format!("a rebalance moves {first}; {} after that", api::format_count(rest.len(), "move"))
             }))
             .chain(cib.status.nodes.awaited_restarts().into_iter().map(|node| describe_restart(cib, node, context)))
+            .chain(context.slow_stops.clone())
             .collect(),
         activity: cluster_activity(cib, context),
         nodes: cib.config.nodes.keys().map(|name| summarize_node(cib, now, name, schedule, context)).collect(),
@@ -290,19 +293,9 @@ fn summarize_roll_out(
 /// Returns the instruction that ends the maintenance mode of a node.
 pub(crate) fn end_maintenance(cib: &Cib, node: &NodeId) -> String {
     match cib.definitions.properties.maintenance_mode {
-        true => end_cluster_maintenance(cib),
+        true => "paceline property set maintenance-mode=false".to_owned(),
         false => format!("paceline node online {node}"),
     }
-}
-
-/// Returns the command that ends the maintenance mode of the cluster. Release 0.1.0 has also disabled `startup-fencing`
-/// for a migration from Pacemaker, which ends with this command.
-fn end_cluster_maintenance(cib: &Cib) -> String {
-    let is_on = cib.config.properties.startup_fencing;
-    format!(
-        "paceline property {}",
-        if is_on { "set maintenance-mode=false" } else { "unset maintenance-mode startup-fencing" }
-    )
 }
 
 fn open_fencing(cib: &Cib, context: &SummaryContext) -> Vec<FencingSummary> {
@@ -371,7 +364,7 @@ pub(super) fn describe_override(cib: &Cib, active: &ActiveOverride) -> OverrideS
         }
         ActiveOverride::Maintenance => (
             "the cluster is in maintenance mode: it starts, stops and monitors nothing".to_owned(),
-            end_cluster_maintenance(cib),
+            "paceline property set maintenance-mode=false".to_owned(),
         ),
     };
     OverrideSummary { what, undo }
@@ -379,8 +372,7 @@ pub(super) fn describe_override(cib: &Cib, active: &ActiveOverride) -> OverrideS
 
 /// Returns the command that removes the option by which a resource, its group or its clone is unmanaged.
 pub(crate) fn manage_command(cib: &Cib, resource: &ResourceId) -> String {
-    let origin = cib.definitions.written.unmanaged_part(resource.base_name());
-    origin.map_or_else(|| "paceline config edit".to_owned(), |it| format!("paceline resource manage {it}"))
+    cib.definitions.written.manage_command(resource.base_name()).unwrap_or_else(|| "paceline config edit".to_owned())
 }
 
 /// Returns `true` if failures still keep a resource from running on their node.

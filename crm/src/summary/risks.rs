@@ -93,6 +93,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     risks.extend(cib.jobs().job_risks(wall_ms, || crate::planning::unmanaged_at(cib, wall_ms)));
     risks.extend(cib.durable.roll_outs.iter().filter_map(|(clone, it)| it.risk(clone)));
     add_reminders(cib, wall_ms, &mut risks);
+    risks.extend(super::leftovers::leftover_risks(cib));
     risks
 }
 

@@ -354,6 +354,9 @@ impl Engine {
             ChangeNews::Noted(attribute) => Progress::Unforeseen(attribute.to_string()),
             ChangeNews::Overridden(edit) => Progress::Unforeseen(edit.to_string()),
             ChangeNews::Cleaned { .. } => Progress::Unforeseen("failures were cleared".to_owned()),
+            ChangeNews::Doubted { node, resource, .. } => {
+                Progress::Unforeseen(format!("{resource} needs another probe on {node}"))
+            }
             ChangeNews::Restart(resource) => Progress::Unforeseen(format!("restart of {resource} requested")),
             ChangeNews::Unmanaged(_) => Progress::Unforeseen("services may have been started by hand".to_owned()),
             ChangeNews::Leaving(node) => Progress::Unforeseen(format!("{node} is leaving")),

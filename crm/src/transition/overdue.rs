@@ -1,20 +1,25 @@
 //! Deadlines for orders. If a node does not report a result in time although it is still a member, the DC records a
 //! timeout for it.
 
-use cib::{Cib, CibChange};
+use cib::{Cib, CibChange, PendingOrder};
 use config::{NodeId, OperationName, ResourceId};
-use resource_agents::{ActionReport, MAX_ORDER_GAP, Operation, OrderId, Outcome, STOP_CHECK_TIME};
+use resource_agents::{ActionReport, MAX_ORDER_GAP, Operation, OrderId, Outcome, StopPolicy};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 /// Time that a node gets in addition to an operation's timeout: for queueing, killing the agent and reporting.
 const GRACE: Duration = Duration::from_secs(10);
 
-/// Returns the time that a node has to report a result. After a failed stop it also needs time to ask the agent whether
-/// the service still runs.
-fn report_timeout(name: OperationName, timeout: Duration) -> Duration {
-    let ask = if name == OperationName::Stop { STOP_CHECK_TIME } else { Duration::ZERO };
-    timeout + GRACE + ask
+/// Returns the time that a node has to report a result. A stop may take longer, and more calls follow if it fails.
+fn report_timeout(name: OperationName, timeout: Duration, policy: StopPolicy) -> Duration {
+    timeout + GRACE + if name == OperationName::Stop { policy.added_time() } else { Duration::ZERO }
+}
+
+/// Like [`report_timeout`], for an order in the CIB. That does not have its policy, so this assumes the longest one.
+fn pending_timeout(cib: &Cib, node: &NodeId, resource: &ResourceId, pending: &PendingOrder) -> Duration {
+    let started = cib.history(node, resource).and_then(|it| it.started.as_ref());
+    let policy = started.map(|it| StopPolicy::planned(&it.agent, pending.timeout));
+    report_timeout(pending.key.name, pending.timeout, policy.unwrap_or_default())
 }
 
 /// Returns the time for which an order may wait behind this number of others on an overloaded host.
@@ -38,7 +43,7 @@ impl OrderDeadlines {
         for (name, node) in cib.status.nodes.online() {
             let others = node.pending().skip(1).count();
             for (resource, order, pending) in node.pending() {
-                let deadline = now + report_timeout(pending.key.name, pending.timeout) + max_wait(others);
+                let deadline = now + pending_timeout(cib, name, resource, pending) + max_wait(others);
                 self.set(name, (resource.clone(), order), Some(deadline));
             }
         }
@@ -58,7 +63,8 @@ impl OrderDeadlines {
     /// Sets the deadline of a delivered order.
     pub(crate) fn start_deadline(&mut self, order: OrderId, operation: &Operation, now: Instant) {
         let others = self.by_node.get(&operation.node).map_or(0, BTreeMap::len);
-        let deadline = now + report_timeout(operation.name, operation.timeout) + max_wait(others);
+        let deadline =
+            now + report_timeout(operation.name, operation.timeout, operation.stop_policy) + max_wait(others);
         self.set(&operation.node, (operation.resource.clone(), order), Some(deadline));
     }
 
@@ -90,7 +96,7 @@ impl OrderDeadlines {
                 order: Some(order),
                 outcome: Outcome::TimedOut,
                 reason: Some(format!("{node} did not reply in time")),
-                elapsed: report_timeout(pending.key.name, pending.timeout),
+                elapsed: report_timeout(pending.key.name, pending.timeout, StopPolicy::default()),
                 ..ActionReport::assumed(service, pending.key.name, pending.key.interval, pending.expect)
             };
             Some(CibChange::Record { node, incarnation, report, wall_ms })

@@ -249,12 +249,13 @@ async fn run_recorded(
         marked(mark);
     }
     invocation.program = program::resolve_own_program(&invocation);
-    let (lasting, timeout) = (invocation.lasting.clone(), invocation.timeout);
+    let (lasting, timeout, extra_time) = (invocation.lasting.clone(), invocation.timeout, invocation.extra_time);
     let identify = |resource| {
         let notes = options.notes.as_ref()?;
         Some((group_mark(notes.directory(), resource), EscapedProcesses::new(notes.directory(), resource)))
     };
     let open = |resource| identify(resource).map(|(mark, escaped)| ServiceGroup::named(mark, escaped));
+    let find = |resource| identify(resource).and_then(|(mark, escaped)| ServiceGroup::find(mark, escaped));
     match (&options.exits, &lasting) {
         (Some(exits), LeftoverPolicy::Kept(resource) | LeftoverPolicy::Ended(resource, _)) => exits.forget(resource),
         (Some(exits), LeftoverPolicy::Followed(resource, file)) => exits.watch(resource, file, || open(resource)).await,
@@ -266,7 +267,18 @@ async fn run_recorded(
             Some(group) => return run_start(&invocation, &group, &context, ended).await,
             None => None,
         },
-        LeftoverPolicy::Ended(resource, _) => open(resource).inspect(ServiceGroup::release_scopes),
+        LeftoverPolicy::Ended(resource, _) => {
+            invocation.timeout += extra_time;
+            open(resource).inspect(ServiceGroup::release_scopes)
+        }
+        LeftoverPolicy::Forced(resource) => {
+            if let Some(group) = open(resource)
+                && let Err(processes) = group.end_all(group.usable_time(extra_time)).await
+            {
+                return empty_result(cannot_kill(&processes), Instant::now());
+            }
+            None
+        }
         _ => None,
     };
     let mut finished = run_with_secrets(invocation, &context, ended, None).await;
@@ -275,20 +287,25 @@ async fn run_recorded(
     match &lasting {
         LeftoverPolicy::Ended(_, codes) if is_over(codes) => {
             let time_limit = timeout.saturating_sub(finished.elapsed) / 2;
+            let extra_time = extra_time.saturating_sub(finished.elapsed);
             if let Some(left) = group
-                && let Err(processes) = left.end_all(time_limit).await
+                && let Err(processes) = left.end_all(time_limit + left.usable_time(extra_time)).await
             {
-                let why = format!("cannot kill its remaining processes ({processes}); they may hang in the kernel");
-                finished.exit = Exit::Refused(why);
+                finished.exit = cannot_kill(&processes);
             }
         }
-        LeftoverPolicy::Checked(resource, codes) if is_over(codes) => {
-            if let Some(left) =
-                identify(resource).and_then(|(mark, escaped)| ServiceGroup::find(mark, escaped)?.remaining())
-            {
+        LeftoverPolicy::Checked(resource, codes) | LeftoverPolicy::Proven(resource, codes) if is_over(codes) => {
+            let needs_proof = matches!(lasting, LeftoverPolicy::Proven(..));
+            let group = if needs_proof { open(resource) } else { find(resource) };
+            if let Some(left) = group.as_ref().and_then(ServiceGroup::remaining) {
                 let why = format!("the agent does not find the service, but processes of its start still run ({left})");
                 finished.exit = Exit::Reported(Outcome::Error, why);
+            } else if needs_proof && group.is_some_and(|it| it.has_ended()) {
+                finished.exit = Exit::Reported(Outcome::NotRunning, String::new());
             }
+        }
+        LeftoverPolicy::Checked(resource, _) | LeftoverPolicy::Proven(resource, _) if is_over(&[0..=0]) => {
+            find(resource).inspect(ServiceGroup::record_ownership);
         }
         LeftoverPolicy::Followed(resource, _) => {
             if let Some((mark, escaped)) = identify(resource).filter(|(_, escaped)| escaped.exists()) {
@@ -322,7 +339,12 @@ async fn run_start(
         finished.exit = Exit::Signal(code - 128);
     }
     group.order_scopes().await;
+    group.record_ownership();
     finished
+}
+
+fn cannot_kill(processes: &str) -> Exit {
+    Exit::Refused(format!("cannot kill its remaining processes ({processes}); they may hang in the kernel"))
 }
 
 /// Returns the mark of the processes that invocations of a resource leave running. It contains the directory of the

@@ -156,7 +156,7 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
                 // After a delay of this daemon, a task may be complete although its time is up.
                 biased;
                 (outcome, why) = shared.run_task(&task) => Exit::Reported(outcome, why),
-                () = sleep(task.timeout) => Exit::TimedOut,
+                () = sleep(task.timeout + task.extra_time) => Exit::TimedOut,
                 Ok(()) = given_up => Exit::Cancelled,
             };
             tracing::debug!(resource = %task.resource, action = ?task.action, ?exit, "task ended");
@@ -209,13 +209,18 @@ struct SharedState {
 impl SharedState {
     async fn run_task(self: &Arc<SharedState>, task: &ServiceTask) -> Verdict {
         match (&task.service, task.action) {
-            (Service::Unit(unit), action) => self.units.run_action(action, &task.resource, unit).await,
+            (Service::Unit(unit), action) => {
+                if task.is_forced {
+                    self.units.kill(unit).await;
+                }
+                self.units.run_action(action, &task.resource, unit).await
+            }
             (Service::Address(address), action) => self.addresses.run_action(action, task, address).await,
             (Service::Container(container), ServiceAction::Start) => self.start_parts(task, container).await,
             (Service::Container(container), ServiceAction::Stop) => self.stop_parts(task, container).await,
             (Service::Container(container), ServiceAction::Check) => self.check_parts(task, container).await,
             (Service::Program(_), ServiceAction::Start) => self.start_until_ready(task).await,
-            (Service::Program(_), ServiceAction::Stop) => self.stop_program(&task.resource, task.timeout).await,
+            (Service::Program(_), ServiceAction::Stop) => self.stop_program(task).await,
             (Service::Program(_), ServiceAction::Check) => self.check_process(task).await,
         }
     }

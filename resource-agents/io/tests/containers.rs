@@ -160,6 +160,7 @@ async fn containers_are_judged_by_their_processes() {
         secrets_reach_the_container_but_not_the_engine(&world).await;
         whatever_was_left_behind_is_replaced(&world).await;
         what_cannot_run_says_why(&world).await;
+        a_broken_engine_only_rules_out_an_idle_node(&world).await;
         a_start_that_is_cut_short_leaves_nothing(&world).await;
         an_engine_that_hangs_does_not_prevent_a_stop(&world).await;
     }
@@ -249,6 +250,28 @@ async fn what_cannot_run_says_why(world: &World) {
     let (outcome, why) = node.ask(&brief, ServiceAction::Start).await;
     assert_eq!(outcome, Outcome::Error, "{why}");
     assert_eq!(node.ask(&brief, ServiceAction::Stop).await, (Outcome::Ok, String::new()));
+}
+
+async fn a_broken_engine_only_rules_out_an_idle_node(world: &World) {
+    let (service, typo) = (Service::Container(Box::new(world.container())), world.scratch.0.join("typo"));
+    fs::write(&typo, "[engine").unwrap();
+    let typo = typo.display().to_string();
+    let env = [("DOCKER_HOST".to_owned(), format!("unix://{typo}")), ("CONTAINERS_CONF".to_owned(), typo)];
+    let mut broken = Node::new(&world.scratch, env.into());
+    for (action, expected) in [
+        (ServiceAction::Check, Outcome::NotInstalled),
+        (ServiceAction::Start, Outcome::NotInstalled),
+        (ServiceAction::Stop, Outcome::Ok),
+    ] {
+        let (outcome, why) = broken.ask(&service, action).await;
+        assert!(outcome == expected && why.starts_with(world.engine.as_str()), "{action:?}: {outcome}, {why}");
+    }
+    // A start that was interrupted leaves this record, and perhaps a container.
+    fs::write(world.scratch.0.join("services/worker"), "").unwrap();
+    for action in [ServiceAction::Check, ServiceAction::Stop] {
+        assert_eq!(broken.ask(&service, action).await.0, Outcome::Error);
+    }
+    assert_eq!(world.node().ask(&service, ServiceAction::Stop).await, (Outcome::Ok, String::new()));
 }
 
 async fn an_engine_that_hangs_does_not_prevent_a_stop(world: &World) {

@@ -27,6 +27,7 @@ fn dummy(name: OperationName, params: &[(&str, &str)]) -> Operation {
         expect: Outcome::Ok,
         is_recovery: false,
         last_seen: Default::default(),
+        stop_policy: Default::default(),
         tolerated_failures: None,
         extra_run: None,
         meta: [].into(),

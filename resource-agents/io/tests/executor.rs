@@ -78,6 +78,7 @@ fn service(name: OperationName, check: &str, pid: &Path) -> Operation {
     Operation {
         is_recovery: false,
         last_seen: Default::default(),
+        stop_policy: Default::default(),
         tolerated_failures: None,
         extra_run: None,
         resource: ResourceId::new("service").unwrap(),

@@ -43,6 +43,9 @@ impl Node {
             self.last,
             ServiceTask {
                 is_unmanaged: false,
+                extra_time: Duration::ZERO,
+                is_forced: false,
+                is_probe: false,
                 resource: name(),
                 service: service.clone(),
                 action,

@@ -1,6 +1,7 @@
 //! Scenarios for the executor in virtual time: inputs and expected outputs.
 
 use super::*;
+use crate::STOP_CHECK_TIME;
 use crate::invocation::StartError;
 use config::{AgentRef, CommandLines, NodeId, Service};
 
@@ -79,6 +80,7 @@ fn operation(resource: &str, name: OperationName, interval: Option<Duration>) ->
         expect: Outcome::Ok,
         is_recovery: false,
         last_seen: Default::default(),
+        stop_policy: Default::default(),
         tolerated_failures: None,
         extra_run: None,
         meta: BTreeMap::new(),
@@ -773,5 +775,42 @@ fn a_monitor_runs_once_more_at_the_end_of_the_min_healthy_time() {
     for (number, pause) in (1..).zip([INTERVAL, SECOND, INTERVAL, INTERVAL]) {
         scenario.exits(number, 0);
         assert_eq!(scenario.sleep(pause).len(), 1);
+    }
+}
+
+#[test]
+fn the_second_stop_also_ends_before_the_cluster_gives_the_order_up() {
+    let mut scenario = Scenario::new(4);
+    let (began, operation) = (scenario.now, stop("web"));
+    let stop_policy = crate::StopPolicy::planned(&operation.agent, TIMEOUT);
+    let mut log = scenario.perform(1, Operation { stop_policy, ..operation });
+    while let Some(deadline) = scenario.executor.deadline() {
+        scenario.now = deadline;
+        log.extend(scenario.step(Input::Wake));
+    }
+    log.retain(|it| !it.starts_with("kill"));
+    assert_eq!(log, ["start 1 web stop", "start 2 web stop", "start 3 web monitor", "report 1 web stop timed out"]);
+    let time = scenario.now - began;
+    assert!(time > 6 * TIMEOUT && time < TIMEOUT + stop_policy.added_time() + 10 * SECOND, "{time:?}");
+}
+
+#[test]
+fn the_rate_of_the_search_has_a_limit() {
+    for (services, checks) in [(3, 12), (100, 400), (5000, 450)] {
+        let mut scenario = Scenario::new(4);
+        let names = Vec::from_iter((1..=services).map(|it| format!("s{it}")));
+        for (number, name) in (1..).zip(&names) {
+            scenario.perform(number, probe(name));
+            scenario.exits(number, 7);
+        }
+        let all = names.iter().map(|it| ResourceId::new(it).unwrap()).collect();
+        scenario.step(Input::Search(SearchedServices { all, ..SearchedServices::default() }));
+        let (end, mut count) = (scenario.executor.deadline().unwrap() + 180 * SECOND, 0);
+        while let Some(deadline) = scenario.executor.deadline().filter(|it| *it < end) {
+            (scenario.now, count) = (deadline, count + 1);
+            assert_eq!(scenario.step(Input::Wake).len(), 1);
+            assert!(scenario.exits(services + count, 7).is_empty());
+        }
+        assert_eq!(count, checks, "{services} services in three minutes");
     }
 }

@@ -106,13 +106,15 @@ pub fn failing_start() -> Result<(), String> {
     })
 }
 
-/// A stop that hangs: the service may still run, so the node is fenced before the service starts on another node.
+/// A stop that hangs, and a service that outlives the killing of its processes. The node is fenced before the service
+/// starts on another node.
 pub fn hanging_stop() -> Result<(), String> {
-    let stop = r#"[ "$PACELINE_NODE" != alpha ] || exec tail -f /dev/null"#;
+    let stop = r#"[ "$PACELINE_NODE" != alpha ] || { touch "$RUN/alpha/run/stuck"; exec tail -f /dev/null; }"#;
+    let check = r#"[ ! -e "$RUN/$PACELINE_NODE/run/stuck" ] || exit 0"#;
     // `off` instead of `reboot`: a sandbox host reboots before its loss is detected.
     let options = "prefer = { alpha = 100 }\noperations = [{ name = \"stop\", timeout = \"1s\" }]\nmonitor = \"1s\"\n\n\
                    [properties]\nfencing-action = \"off\"";
-    with(&tampered("sticky", ["", stop, ""], options), |sandbox| {
+    with(&tampered("sticky", ["", stop, check], options), |sandbox| {
         let mark = watch::now_ms();
         sandbox.paceline("beta", &["node", "standby", "alpha"])?;
         sandbox.wait_for_event("beta", mark, &["stop sticky on alpha", "timed out"])?;

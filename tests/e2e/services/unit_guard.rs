@@ -180,7 +180,7 @@ pub fn with_package() -> Result<(), String> {
 
     for (lift, end) in [
         ("property set maintenance-mode=true", "property set maintenance-mode=false"),
-        ("node maintenance gamma", "node online gamma"),
+        ("node maintenance alpha", "node online alpha"),
         ("resource unmanage site", "resource manage site"),
     ] {
         shell(&hosts, "gamma", &format!("paceline {lift} --wait"))?;
@@ -218,13 +218,17 @@ pub fn with_package() -> Result<(), String> {
         shell(&hosts, "gamma", "! systemctl start site")?;
     }
 
+    // The maintenance mode of a node opens the guards only of what runs there.
+    shell(&hosts, "gamma", "paceline node maintenance gamma --wait; sleep 1; ! systemctl start back")?;
+    shell(&hosts, "gamma", "paceline node online gamma --wait")?;
+
     // A copy that was started during maintenance stops, and the one of the cluster continues.
     let process = || hosts.run("alpha", &["systemctl", "show", "-p", "MainPID", "back"]);
     let before = process()?;
-    shell(&hosts, "gamma", "paceline node maintenance gamma --wait")?;
+    shell(&hosts, "gamma", "paceline property set maintenance-mode=true --wait")?;
     until(&hosts, "gamma", "systemctl start back")?;
     until(&hosts, "gamma", "paceline status back | grep -q 'was started on gamma\\|may only run once'")?;
-    shell(&hosts, "gamma", "paceline node online gamma --yes")?;
+    shell(&hosts, "gamma", "paceline property set maintenance-mode=false --yes")?;
     until(&hosts, "gamma", "test $(systemctl is-active back) = inactive; paceline wait")?;
     if process()? != before {
         return Err(format!("the second copy has interrupted the healthy one\n{}", hosts.logs()));

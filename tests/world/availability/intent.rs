@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 pub(super) const SERVICES: [&str; 4] = ["fs", "db", "web", "app"];
 pub(super) const FS: usize = 0;
 pub(super) const DB: usize = 1;
+pub(super) const WEB: usize = 2;
 pub(super) const APP: usize = 3;
 
 /// Resource that commands name.
@@ -23,7 +24,7 @@ pub(super) struct Unit {
 
 pub(super) const UNITS: [Unit; 3] = [
     Unit { name: "shop", members: &[FS, DB] },
-    Unit { name: "web", members: &[2] },
+    Unit { name: "web", members: &[WEB] },
     Unit { name: "apps", members: &[APP] },
 ];
 pub(super) const CLONE: usize = 2;
@@ -44,6 +45,10 @@ pub(super) struct Setup {
     preferred: Option<usize>,
     /// `true` for an OCF agent, `false` for commands.
     pub(super) has_agent: bool,
+    /// `true` for a container, which has neither.
+    pub(super) is_container: bool,
+    /// `true` if another daemon runs the service, so that the cluster does not know its processes.
+    pub(super) is_delegated: bool,
     pub(super) tolerates_failures: bool,
     /// Parameter that identifies the service: with another value, its agent neither finds nor stops it.
     pub(super) port: u32,
@@ -78,6 +83,7 @@ impl Setup {
             avoided: others.iter().copied().filter(|_| avoids).collect(),
             preferred: Some(rng.usize(..hosts * 2)).filter(|it| *it < hosts && !others.contains(it)),
             has_agent: rng.bool(),
+            is_delegated: rng.bool(),
             tolerates_failures: rng.u32(..3) == 0,
             ..Setup::default()
         }
@@ -99,8 +105,10 @@ impl Setup {
         let prefer = self.preferred.map(|host| format!("prefer.{} = 50\n", MACHINES[host])).unwrap_or_default();
         let managed = if self.is_unmanaged && protects_by_file { "managed = false\n" } else { "" };
         let port = self.port;
+        let (agent, table) =
+            if self.is_container { ("image = \"web\"\nmonitor = \"3s\"", "env") } else { (agent, "params") };
         format!(
-            "[resources.{service}]\n{agent}\nparams.{service}_port = {port}\n{tolerated}{parent}avoid = {avoided:?}\n\
+            "[resources.{service}]\n{agent}\n{table}.{service}_port = \"{port}\"\n{tolerated}{parent}avoid = {avoided:?}\n\
              {prefer}{managed}"
         )
     }
@@ -108,7 +116,8 @@ impl Setup {
 
 impl Intent {
     pub(super) fn draw(hosts: usize, rng: &mut Rng) -> Intent {
-        let units = std::array::from_fn(|_| Setup::draw(hosts, rng));
+        let mut units: [Setup; 3] = std::array::from_fn(|_| Setup::draw(hosts, rng));
+        units[unit_of(WEB)].is_container = rng.bool();
         Intent {
             units,
             modes: vec![None; hosts],

@@ -14,6 +14,7 @@ pub(super) fn a_service_that_can_run_runs(Workload { intent, services, .. }: &Wo
             let is_excluded = [&setup.lacking, &setup.avoided, &setup.banned].iter().any(|it| it.contains(host));
             let is_broken = UNITS[unit].members.iter().any(|it| services.broken.contains_key(&(*it, *host)));
             up[*host]
+                && !(setup.is_container && services.broken_engines.contains(host))
                 && !is_broken
                 && !is_excluded
                 && intent.modes[*host].is_none()
@@ -25,10 +26,12 @@ pub(super) fn a_service_that_can_run_runs(Workload { intent, services, .. }: &Wo
         let may_be_outdated = unit == CLONE && (is_left || is_awaited || !services.is_roll_out_undisturbed);
         let runs = |host: &usize| {
             UNITS[unit].members.iter().all(|&it| {
-                services.running.contains_key(&intent.place(it, *host)) || may_be_outdated && services.runs(it, *host)
+                services.running.get(&intent.place(it, *host)).is_some_and(|it| !it.hangs)
+                    || may_be_outdated && services.runs(it, *host)
             })
         };
-        let (serving, idle): (Vec<usize>, Vec<usize>) = (0..up.len()).filter(is_healthy).partition(runs);
+        let (serving, mut idle): (Vec<usize>, Vec<usize>) = (0..up.len()).filter(is_healthy).partition(runs);
+        idle.retain(|host| !services.fenced_for.contains(&(unit, *host)));
         if !idle.is_empty() && (unit == CLONE || serving.is_empty() && !is_left) {
             let (name, idle) = (UNITS[unit].name, Vec::from_iter(idle.iter().map(|host| MACHINES[*host])));
             let how = if services.is_outdated(unit, intent) { " with its present definition" } else { "" };

@@ -42,8 +42,16 @@ pub(super) enum Fault {
     Hiccup(usize),
     /// A service fails on all hosts for a while: at its start, or with `false` just after it.
     Break(usize, bool),
+    /// A service with commands stops replying, if all hosts are up. Its check and its stop fail.
+    Hang(usize),
+    /// The container engine of an idle host fails.
+    BreakEngine(usize),
+    /// The next stop of a unit takes longer than its timeout.
+    SlowStop(usize),
     /// The cause of these failures ends on one host, or on all.
     Repair(Option<usize>),
+    /// The operator waits until the cluster is at rest.
+    Wait,
     StopByHand(usize),
     StartByHand(usize),
     /// A host loses power until its return.
@@ -63,6 +71,7 @@ impl Step {
     pub(super) fn needs_rest(self, hosts: usize) -> bool {
         match self {
             Step::Fault(Fault::StopByHand(_) | Fault::StartByHand(_)) | Step::Command(Command::ConfirmOff(_)) => true,
+            Step::Fault(Fault::Hang(_) | Fault::BreakEngine(_) | Fault::SlowStop(_) | Fault::Wait) => true,
             Step::Fault(Fault::BreakDisk(_, is_broken)) => is_broken,
             Step::Fault(Fault::Return(_) | Fault::Repair(_)) => false,
             Step::Fault(_) | Step::Command(Command::PermitReboot(_) | Command::Reboot(_)) => hosts == 2,
@@ -161,7 +170,7 @@ impl Workload {
             Cause(F::Reboot(host, true)),
             Cause(F::CrashDaemon(host)),
         ];
-        let (steps, undo) = match rng.u32(..24) {
+        let (steps, undo) = match rng.u32(..30) {
             0..=4 => {
                 let (mut steps, undo) = match rng.u32(..3) {
                     0 => switch(&C::Maintenance),
@@ -201,6 +210,40 @@ impl Workload {
             18 => {
                 let steps = [F::Break(unit, rng.bool()), F::Repair(rng.bool().then_some(host)), F::Repair(None)];
                 (steps.map(Cause).to_vec(), None)
+            }
+            19..=20 => {
+                let host = self.services.of_unit(unit).next().map_or(host, |(it, _)| it.host);
+                let mode = |mode| Run(C::Mode(host, mode));
+                let work = [Cause(F::Reboot(host, true)), Run(C::Cleanup(None)), Cause(F::Lose(host))][rng.usize(..3)];
+                let by_hand = [Cause(F::StopByHand(unit)), work, Cause(F::Return(host)), Cause(F::StartByHand(unit))];
+                ([&[Cause(F::Wait), mode(Some(NodeMode::Maintenance))], &by_hand[..], &[mode(None)]].concat(), None)
+            }
+            21..=22 => {
+                let probe = [Cause(F::Reboot(host, true)), Run(C::Cleanup(None)), Cause(F::CrashDaemon(host))];
+                let then = [Run(C::Move(1, host)), Cause(F::End(1)), Run(C::Restart(1))][rng.usize(..3)];
+                (
+                    vec![
+                        Cause(F::BreakEngine(host)),
+                        probe[rng.usize(..3)],
+                        then,
+                        Cause(F::Wait),
+                        Cause(F::Repair(None)),
+                    ],
+                    None,
+                )
+            }
+            23 => {
+                let stop = [C::Move(unit, host), C::Restart(unit), C::ChangePort(unit)][rng.usize(..3)];
+                (vec![Cause(F::SlowStop(unit)), Run(stop), Cause(F::Wait), Cause(F::Repair(None))], None)
+            }
+            // A third fencing would exceed `fencing-limit`.
+            24..=25 if !std::mem::replace(&mut self.has_hung, true) => {
+                let then = [C::Move(unit, host), C::Cleanup(None)].map(Run);
+                (
+                    [&[Cause(F::Hang(unit))], &then[rng.usize(..=2)..], &[Cause(F::Wait), Run(C::Cleanup(None))]]
+                        .concat(),
+                    None,
+                )
             }
             _ => (vec![single[rng.usize(..single.len())]], None),
         };

@@ -46,6 +46,11 @@ impl FailedStops {
         after_stop
     }
 
+    /// Records that nothing but a fencing can end a service of this daemon.
+    pub(crate) fn call_for_fencing(&mut self, run_id: u64) {
+        self.called_for.insert(run_id);
+    }
+
     /// Checks that fencing of a node is justified. `run_id` is the id of its daemon process.
     pub(crate) fn no_needless_fencing(&self, target: &str, run_id: u64) -> Verdict {
         if self.called_for.contains(&run_id) {

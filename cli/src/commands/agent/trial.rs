@@ -90,6 +90,7 @@ fn run_operation(
         expect: Outcome::Ok,
         is_recovery: false,
         last_seen: Default::default(),
+        stop_policy: Default::default(),
         tolerated_failures: None,
         extra_run: None,
         meta: BTreeMap::new(),

@@ -5,7 +5,7 @@ use crate::Memo;
 use config::written::{AttributeSet, Condition, Resource, ResourceKind, certainly_applies, possible_values};
 use config::{
     AgentRef, Components, Config, Discovery, Location, LocationPreference, LocationSubject, MetaAttributes, NodeId,
-    PlacementStrategy, Requires, ResourceId,
+    OperationName, PlacementStrategy, Requires, ResourceId,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
@@ -196,6 +196,21 @@ impl Definitions {
             (file.resources.get(name).cloned(), params, is_cloned, file.may_run_everywhere(name))
         };
         service(self, resource) == service(other, name)
+    }
+
+    /// Returns `true` if the probe of a resource has the same agent, parameters and timeout as that of `name` in `other`.
+    #[must_use]
+    pub fn has_same_probe(&self, resource: &ResourceId, other: &Definitions, name: &ResourceId) -> bool {
+        let timeouts = |file: &Definitions, resource: &ResourceId| {
+            let own = file.enclosing_chain(resource.as_str()).into_iter().flat_map(|it| &it.operations);
+            let monitors = own.filter(|it| it.name == OperationName::Monitor.as_str());
+            let sets = monitors.clone().flat_map(|it| &it.meta).chain(&file.written.operation_defaults);
+            (
+                Vec::from_iter(monitors.map(|it| (it.interval, it.options.timeout))),
+                Vec::from_iter(sets.map(|it| it.values.timeout)),
+            )
+        };
+        timeouts(self, resource) == timeouts(other, name) && self.is_same_service(resource, other, name)
     }
 
     /// Returns the time without a new failure after which failures expire; `None` if they never do.

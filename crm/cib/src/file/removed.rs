@@ -161,9 +161,10 @@ impl Cib {
 
     /// Updates `definitions` after a change of the cluster file or of the removed resources.
     pub(crate) fn update_definitions(&mut self) {
-        let protections = &self.durable.overrides.protections;
-        if !protections.is_empty() {
-            self.definitions = Definitions::new(Arc::new(Config::clone(&self.config).with_protections(protections)));
+        let config::Overrides { protections, held, .. } = &self.durable.overrides;
+        if !protections.is_empty() || !held.is_empty() {
+            self.definitions =
+                Definitions::new(Arc::new(Config::clone(&self.config).with_protections(protections, held)));
         } else if !Arc::ptr_eq(&self.definitions, &self.config) {
             self.definitions = Definitions::new(Arc::clone(&self.config));
         }
@@ -173,7 +174,7 @@ impl Cib {
             if !names.is_empty()
                 && let Some(config) = config::stored::parse_format(&old.text, self.durable.protocol).config
             {
-                let config = config.with_protections(&(&old.protections | protections));
+                let config = config.with_protections(&(&old.protections | protections), held);
                 self.definitions = Definitions::new(Arc::new(self.definitions.with_removed(&config, &names)));
             }
         }

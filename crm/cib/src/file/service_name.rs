@@ -201,6 +201,7 @@ impl Cib {
             name_keys(&mut overrides.target_roles, &name);
             let rename = |it: &Protection| it.resource().map_or_else(|| it.clone(), |old| it.with_resource(name(old)));
             overrides.protections = overrides.protections.iter().map(rename).collect();
+            overrides.held = overrides.held.iter().map(|(old, node)| (name(old), node.clone())).collect();
             name_keys(&mut overrides.moves, &name);
             name_keys(&mut overrides.bans, &name);
             overrides.passing_moves = overrides.passing_moves.iter().map(name).collect();

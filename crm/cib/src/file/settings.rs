@@ -45,11 +45,15 @@ impl Cluster<'_> {
     /// Returns `true` if the node or the whole cluster is in maintenance mode.
     #[must_use]
     pub fn is_in_maintenance(self, node: &NodeId) -> bool {
-        let of_node = match self.overrides.nodes.get(node) {
+        self.has_own_maintenance(node) || self.definitions.properties.maintenance_mode
+    }
+
+    /// Returns `true` if a command or the table of the node has set its maintenance mode.
+    pub(crate) fn has_own_maintenance(self, node: &NodeId) -> bool {
+        match self.overrides.nodes.get(node) {
             Some(mode) => *mode == config::NodeMode::Maintenance,
             None => self.config.nodes.get(node).is_some_and(|node| node.maintenance),
-        };
-        of_node || self.definitions.properties.maintenance_mode
+        }
     }
 
     /// Returns `true` if `on-fail = "ignore"` is set for this operation, directly, by a template or by the operation

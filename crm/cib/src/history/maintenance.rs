@@ -243,7 +243,8 @@ impl Cib {
     /// member there. It may be the file system with their program.
     fn confirm_later_members(&mut self, node: &NodeId, id: &ResourceId) {
         let has_ended = |it: &History| {
-            it.activity() == Activity::Inactive || it.last_record().is_some_and(|it| it.report.outcome == NotRunning)
+            it.activity() == Activity::Inactive
+                || it.last_record().is_some_and(|it| it.report.outcome == NotRunning || it.report.is_unproven)
         };
         let mut follows_stop = false;
         for name in self.group_members(id) {

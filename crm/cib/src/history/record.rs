@@ -251,6 +251,9 @@ impl Cib {
         if self.online_incarnation(node) != Some(incarnation) {
             return None;
         }
+        if report.is_from_search() && self.has_one_copy_rules() {
+            return self.follow_search(node, report);
+        }
         if let Some(news) = self.record_early_probe(node, incarnation, report, wall_ms, quorate) {
             return Some(news);
         }

@@ -198,6 +198,7 @@ mod tests {
             reason: None,
             elapsed: Duration::ZERO,
             lacks_program: false,
+            is_unproven: false,
             queued: Default::default(),
             log: Vec::new(),
         }

@@ -377,6 +377,9 @@ impl Cib {
         let news = ChangeNews::Remote { node: node.clone(), turns: Vec::new() };
         let takes_inventory = context.quorate && self.durable.inventory_due.contains(node);
         match &report.report {
+            RemoteReport::Result { report, .. } if report.is_from_search() && self.has_one_copy_rules() => {
+                self.follow_search(node, report)
+            }
             RemoteReport::Result { report, wall_ms, started } => {
                 let resource = self.durable.service_names.resource_of(&report.resource);
                 let expect = self.expected_outcome(node, report);
@@ -534,6 +537,7 @@ mod tests {
             reason: None,
             elapsed: Duration::ZERO,
             lacks_program: false,
+            is_unproven: false,
             queued: Default::default(),
             log: Vec::new(),
         }

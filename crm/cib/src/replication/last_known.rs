@@ -4,7 +4,7 @@
 
 use crate::{Activity, Cib, Generation, History, NodeState, NodeStatus, OperationRecord, RecordSlot, ResourceMap};
 use config::{NodeId, OperationName, ResourceId};
-use resource_agents::{ActionReport, Outcome};
+use resource_agents::{ActionReport, LastSeen, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -72,6 +72,19 @@ impl History {
         let runs_since = if runs_since == 0 { self.last_call().max(1) } else { runs_since };
         let is_open = self.activity() == Activity::Unknown && !self.last_seen.is_stopped();
         (self.may_run() || is_open).then_some(History { runs_since, ..known })
+    }
+
+    /// Like [`History::last_known`], but also for a service whose monitor has failed, and that was not stopped since.
+    #[must_use]
+    pub fn remembered(&self, resource: &ResourceId) -> Option<History> {
+        let History { last_seen, started, .. } = self;
+        let unstopped = || History {
+            runs_since: self.last_call().max(1),
+            last_seen: *last_seen,
+            started: started.clone(),
+            ..History::default()
+        };
+        self.last_known(resource).or_else(|| (*last_seen >= LastSeen::Running && !self.has_sent()).then(unstopped))
     }
 
     /// Returns the last known state of a running service as a record that a probe must confirm. The time is that of the

@@ -94,6 +94,9 @@ impl Explainer<'_, '_> {
             (Some("maintenance"), None) => {
                 ("it is in maintenance mode (`maintenance`)", Some(self.manage_resource(resource)))
             }
+            (_, None) if self.facts.situation.configuration.holding_node(base).is_some() => {
+                ("it has run on a node that is in maintenance mode", Some(self.manage_resource(resource)))
+            }
             (Some("is-managed"), None) => {
                 ("a command or `managed = false` has set this", Some(self.manage_resource(resource)))
             }

@@ -61,8 +61,8 @@ impl Explainer<'_, '_> {
     /// Returns the command that lets the cluster manage a resource again.
     pub(super) fn manage_resource(&self, resource: ResourceIx) -> Remedy {
         let name = without_number(&self.facts[resource].base);
-        match self.facts.situation.configuration.unmanaged_part(name) {
-            Some(part) => Remedy::new(format!("paceline resource manage {part}"), "lets the cluster start and stop it"),
+        match self.facts.situation.configuration.manage_command(name) {
+            Some(command) => Remedy::new(command, "lets the cluster start and stop it"),
             None => self.edit_cluster_file(&format!("{name} has `managed = true` and `maintenance = false`")),
         }
     }

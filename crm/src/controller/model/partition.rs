@@ -378,6 +378,7 @@ fn perform(runs: &mut bool, order: OrderId, operation: &Operation) -> ActionRepo
         reason: None,
         elapsed: Duration::ZERO,
         lacks_program: false,
+        is_unproven: false,
         queued: Default::default(),
         log: Vec::new(),
     }

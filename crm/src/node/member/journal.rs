@@ -6,7 +6,9 @@ use crate::shell::{ClientId, Moment};
 use api::RefusedChange;
 use api::control::{ControlResponse, EventQuery, Refusal};
 use api::event::{Event, EventDetails, EventKind};
-use cib::Cib;
+use cib::{Activity, Cib};
+use config::{AgentRef, OperationName, ResourceId, Service, format_duration};
+use resource_agents::StopPolicy;
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
@@ -19,6 +21,9 @@ const MAX_FOLLOWERS: usize = 64;
 /// Age from which `status` names an order that has no result, and the maximum number of those.
 const SLOW_ORDER: Duration = Duration::from_secs(2);
 const MAX_SLOW_ORDERS: usize = 3;
+
+/// Age from which a stop is shown as planned work.
+const SLOW_STOP: Duration = Duration::from_secs(12);
 
 /// Recent events and the clients that follow them.
 #[derive(Debug, Default)]
@@ -62,6 +67,28 @@ impl Journal {
 
     /// Returns the oldest orders that have no result in the CIB, each with its age.
     pub(crate) fn slow_orders(&self, cib: &Cib, now: Moment) -> Vec<(String, Duration)> {
+        self.open_orders(cib, now).take(MAX_SLOW_ORDERS).map(|(it, age)| (it.text.clone(), age)).collect()
+    }
+
+    /// Describes the oldest stops for which the cluster waits, because their services have not failed.
+    pub(crate) fn slow_stops(&self, cib: &Cib, now: Moment) -> Vec<String> {
+        let describe = |(event, age): (&Event, Duration)| {
+            let (node, id) =
+                (event.details.node.as_ref()?, ResourceId::new(event.subject.as_deref()?.split(':').next()?).ok()?);
+            let history = cib.status.nodes.get(node)?.resources.get(event.subject.as_deref()?)?;
+            let timeout = history.pending.values().find(|it| it.key.name == OperationName::Stop)?.timeout;
+            let limit = match cib.definitions.resources.get(&id)? {
+                AgentRef::Service(Service::Unit(_)) => "as long as its unit allows".to_owned(),
+                agent => format!("up to {}", format_duration(timeout + StopPolicy::planned(agent, timeout).extra_time)),
+            };
+            (age >= SLOW_STOP && history.activity() == Activity::Active)
+                .then(|| format!("{id} is still stopping on {node}; the cluster waits {limit}, and then kills it"))
+        };
+        self.open_orders(cib, now).filter_map(describe).take(MAX_SLOW_ORDERS).collect()
+    }
+
+    /// Returns the events of the slow orders without a result, each with its age, the oldest first.
+    fn open_orders(&self, cib: &Cib, now: Moment) -> impl Iterator<Item = (&Event, Duration)> {
         let mut open = BTreeMap::new();
         for event in self.events.iter().filter(|it| it.kind == EventKind::Ordered) {
             let EventDetails { node: Some(node), operation: Some(operation), .. } = &event.details else { continue };
@@ -71,9 +98,9 @@ impl Journal {
             }
         }
         let age = |event: &Event| Duration::from_millis(self.steady_ms(now).saturating_sub(event.steady_ms));
-        let mut slow = Vec::from_iter(open.into_values().filter(|it| age(it) >= SLOW_ORDER));
-        slow.sort_by_key(|it| it.number);
-        slow.into_iter().take(MAX_SLOW_ORDERS).map(|it| (it.text.clone(), age(it))).collect()
+        let mut slow = Vec::from_iter(open.into_values().map(|it| (it, age(it))).filter(|it| it.1 >= SLOW_ORDER));
+        slow.sort_by_key(|(it, _)| it.number);
+        slow.into_iter()
     }
 
     /// Keeps an event, and sends it to the log and to followers.

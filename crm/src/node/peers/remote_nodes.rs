@@ -84,6 +84,7 @@ struct RemoteLink {
     recorded: u64,
     /// Cluster file that the node has.
     file: Option<Arc<Config>>,
+    searched: crate::node::executor::SearchList,
     /// Secrets at the time of the last offer, and the names whose values it had.
     secrets: (Arc<SecretValues>, BTreeSet<SecretId>),
     /// View in which this member has reported that the leaving node runs nothing, while that holds.
@@ -225,6 +226,7 @@ impl RemoteNodes {
                     notice: None,
                     recorded: 0,
                     file: None,
+                    searched: Default::default(),
                     secrets: Default::default(),
                     emptied_in: None,
                     may_end: false,
@@ -438,7 +440,7 @@ impl RemoteNodes {
             self.links.values_mut().filter(|_| before != self.image_names).for_each(|link| link.notice = None);
         }
         let unmanaged = crate::node::executor::unmanaged_services(cib);
-        let guarded = crate::node::executor::guarded_units(cib);
+        let guarded = crate::node::executor::guarded_units(cib, false);
         if self.unmanaged != unmanaged || self.guarded != guarded {
             (self.unmanaged, self.guarded) = (unmanaged, guarded);
             self.links.values_mut().for_each(|link| link.notice = None);
@@ -502,7 +504,9 @@ impl RemoteNodes {
             let mut notice =
                 ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
             notice.keeps_watchdog = keeps_watchdog;
-            notice.guards = Some(UnitGuards { units: BTreeMap::new(), is_lifted: cib.cluster().manages_nothing(node) });
+            let own = cib.cluster().manages_nothing(node).then(|| crate::node::executor::guarded_units(cib, true));
+            let is_lifted = cib.definitions.properties.maintenance_mode;
+            notice.guards = Some(UnitGuards { units: own.unwrap_or_default(), is_lifted });
             notice.watchdog_check = status.and_then(|status| status.watchdog.clone());
             notice.images = status.map(|status| status.images.clone()).unwrap_or_default();
             notice.needs_inventory =
@@ -520,7 +524,11 @@ impl RemoteNodes {
             } else if link.notice.as_ref() != Some(&notice) {
                 (link.notice, link.recorded) = (Some(notice.clone()), recorded);
                 (notice.unmanaged, notice.image_names) = (self.unmanaged.clone(), self.image_names.clone());
-                notice.guards.iter_mut().for_each(|it| it.units.clone_from(&self.guarded));
+                notice
+                    .guards
+                    .iter_mut()
+                    .filter(|it| it.units.is_empty())
+                    .for_each(|it| it.units.clone_from(&self.guarded));
                 send(ToRemote::View(ViewNotice { pending: cib.status.nodes.pending_orders(node), recorded, ..notice }));
             } else if link.recorded != recorded {
                 link.recorded = recorded;
@@ -532,6 +540,8 @@ impl RemoteNodes {
                 link.file = Some(Arc::clone(config));
                 send(ToRemote::File(text.clone()));
             }
+            let has_search = link.session.release.protocol.contains(membership::ONE_COPY_PROTOCOL);
+            link.searched.follow(cib).filter(|_| has_search).map(ToRemote::Search).into_iter().for_each(&mut send);
             true
         });
         for change in changes {

@@ -117,6 +117,7 @@ impl Alerts {
             | ChangeNews::Configured(_)
             | ChangeNews::Overridden(_)
             | ChangeNews::Cleaned { .. }
+            | ChangeNews::Doubted { .. }
             | ChangeNews::Restart(_)
             | ChangeNews::Unmanaged(_)
             | ChangeNews::FencingRequested(_)

@@ -165,8 +165,9 @@ impl Risks {
                 && !cib.cluster().is_banned(resource, me)
         };
         let is_known = |problem: &&HostProblem| member.cib().config.resources.contains_key(&problem.resource);
-        let matters =
-            |problem: &&HostProblem| matches!(problem.kind, HostFault::ActiveUnit(_)) || may_run(&problem.resource);
+        let matters = |problem: &&HostProblem| {
+            matches!(problem.kind, HostFault::ActiveUnit(_) | HostFault::WrongUnit(_)) || may_run(&problem.resource)
+        };
         risks.extend(self.host.iter().filter(is_known).filter(matters).map(|problem| problem.to_risk(me)));
         risks.extend(alerts.risks(member));
         risks.extend(crate::node::peers::dismissal::dismissal_risk(member));

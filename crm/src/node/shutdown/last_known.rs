@@ -61,7 +61,7 @@ impl Remembered {
             source.map(|(seen, _)| (seen, self.known.node.resources.clone())).unwrap_or_default();
         for id in own.resources.differences(&seen) {
             let service = names.service_of(id);
-            let history = own.resources.get(id).and_then(|it| it.last_known(&service));
+            let history = own.resources.get(id).and_then(|it| it.remembered(&service));
             if services.get(&service) != history.as_ref() {
                 services.set(&service, history);
             }
@@ -72,8 +72,8 @@ impl Remembered {
     /// Returns `true` if the updates have led to the same services as a new calculation.
     pub(crate) fn is_consistent(&self) -> bool {
         self.source.clone().is_none_or(|(resources, names)| {
-            names.by_service(NodeStatus { resources, ..NodeStatus::default() }.last_known()).resources
-                == self.known.node.resources
+            let resources = resources.iter().filter_map(|(id, it)| Some((id.clone(), it.remembered(id)?))).collect();
+            names.by_service(NodeStatus { resources, ..NodeStatus::default() }).resources == self.known.node.resources
         })
     }
 }

@@ -35,8 +35,8 @@ fn a_service_is_monitored_and_may_take_its_time_to_stop() {
     cluster.hanging.insert("stop web".to_owned());
     let disabled = file(THREE, &(web("ip = 1") + "target-role = \"stopped\"\n"));
     cluster.ask("alpha", ControlRequest::apply(disabled, None));
-    cluster.pass(Duration::from_secs(85));
-    assert!(cluster.fenced.is_empty(), "with the default timeout of 20 s, the node would be fenced");
+    cluster.pass(Duration::from_secs(385));
+    assert!(cluster.fenced.is_empty(), "with the default timeout of 20 s, the node would be fenced after 2 min");
     cluster.pass_with_losses(Duration::from_secs(60));
     assert_eq!(cluster.fenced.len(), 1);
 }
@@ -90,7 +90,7 @@ fn a_file_outranks_the_advice() {
     cluster.hanging.insert("stop web".to_owned());
     let disabled = web("ip = 1") + "target-role = \"stopped\"\n[defaults.operation]\ntimeout = \"30s\"\n";
     cluster.ask("alpha", ControlRequest::apply(file(THREE, &disabled), None));
-    cluster.pass_with_losses(Duration::from_secs(60));
+    cluster.pass_with_losses(Duration::from_secs(6 * 30 + 30));
     assert_eq!(cluster.fenced.len(), 1);
 }
 

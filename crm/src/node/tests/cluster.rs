@@ -21,7 +21,7 @@ use cib::{Durable, Generation, LastKnown};
 use config::{Config, JobId, NodeId, ResourceId};
 use fencing::FencerOptions;
 use membership::{Configuration, Delivery, Incarnation, Notice, Release, RingId, View};
-use resource_agents::{ExecutorOptions, Exit, Invocation, InvocationResult};
+use resource_agents::{ExecutorOptions, Exit, Invocation, InvocationResult, LeftoverPolicy, Outcome};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -92,6 +92,17 @@ fn called(invocation: &Invocation) -> Option<(String, String)> {
 /// Returns `true` for services of which each node may run one.
 fn cloned(name: &str) -> bool {
     name.starts_with("many")
+}
+
+/// Returns `true` for services whose processes the daemon does not know.
+fn is_delegated(name: &str) -> bool {
+    name.starts_with("delegated")
+}
+
+/// Returns the time at which an invocation is killed.
+fn time_limit(running: &Running) -> Instant {
+    let Invocation { timeout, extra_time, lasting, .. } = &running.invocation;
+    running.started + *timeout + if matches!(lasting, LeftoverPolicy::Forced(_)) { Duration::ZERO } else { *extra_time }
 }
 
 /// Returns the service that has this name: `db--1` is `db--0`, renamed. The state of a service belongs to one name, as
@@ -727,7 +738,10 @@ impl Cluster {
             other => panic!("unknown action {other}"),
         };
         self.follow_guest_resource(name);
-        self.finish(running, Exit::Code(code), "");
+        let has_ended =
+            matches!(running.invocation.lasting, LeftoverPolicy::Proven(..)) && code == 7 && !is_delegated(name);
+        let exit = if has_ended { Exit::Reported(Outcome::NotRunning, String::new()) } else { Exit::Code(code) };
+        self.finish(running, exit, "");
     }
 
     /// Returns `true` while a fence agent is switching a node on.
@@ -801,7 +815,7 @@ impl Cluster {
     }
 
     fn next_deadline(&self) -> Option<Instant> {
-        let invocations = self.invocations.iter().map(|running| running.started + running.invocation.timeout);
+        let invocations = self.invocations.iter().map(time_limit);
         self.nodes.values().filter_map(Node::deadline).chain(self.remote.deadline()).chain(invocations).min()
     }
 
@@ -817,9 +831,7 @@ impl Cluster {
             }
         }
         self.wake_remote_nodes();
-        while let Some(place) =
-            self.invocations.iter().position(|running| running.started + running.invocation.timeout <= self.now.at)
-        {
+        while let Some(place) = self.invocations.iter().position(|running| time_limit(running) <= self.now.at) {
             let running = self.invocations.remove(place);
             self.finish(running, Exit::TimedOut, "");
         }

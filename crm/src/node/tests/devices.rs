@@ -1,16 +1,21 @@
 //! Fence devices that control another host, fail, or do not switch a node on again; nodes that are lost repeatedly.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, node_mode, service};
+use super::cluster::{Cluster, node, node_mode, service};
 use api::control::ControlRequest;
 use config::NodeMode;
 use fencing::FencingPurpose;
 use std::time::Duration;
 
-const STRIP: &str = "<resource-agent name=\"fence_pdu\"><actions><action name=\"on\"/><action name=\"off\"/>\
+const STRIP: &str = "<resource-agent name=\"fence_apc\"><actions><action name=\"on\"/><action name=\"off\"/>\
                      <action name=\"reboot\"/><action name=\"status\"/></actions></resource-agent>";
 
 const LONG: Duration = Duration::from_secs(45);
+
+/// Returns a cluster file whose agent is known to cut the power, so that a reboot is `off` and `on`.
+fn file(nodes: &[&str], rest: &str) -> String {
+    super::cluster::file(nodes, rest).replace("fence_pdu", "fence_apc")
+}
 
 fn text() -> String {
     file(THREE, &(service("web") + "prefer = { gamma = 100 }\n"))
@@ -60,7 +65,7 @@ fn a_device_that_has_called_a_running_node_off_is_not_used_for_it() {
 fn the_evidence_outlasts_a_later_on_a_new_password_and_a_cold_start() {
     let mut cluster = miswired();
     cluster.foreign_plugs.clear();
-    let text = text().replace("agent = \"fence_pdu\"", "agent = \"fence_pdu\"\nparams = { password = \"new\" }");
+    let text = text().replace("agent = \"fence_apc\"", "agent = \"fence_apc\"\nparams = { password = \"new\" }");
     cluster.ask("alpha", ControlRequest::apply(text, None));
     cluster.pass(LONG);
     for name in ["alpha", "beta"] {
@@ -312,7 +317,7 @@ fn an_operator_switches_off_a_node_whose_reboot_is_open() {
 
 #[test]
 fn a_device_that_fails_its_test_is_a_risk_although_the_next_level_works() {
-    let second = "[fencing.right]\nagent = \"fence_pdu\"\nnodes = { gamma = \"9\" }\n";
+    let second = "[fencing.right]\nagent = \"fence_apc\"\nnodes = { gamma = \"9\" }\n";
     let mut cluster = Cluster::described(THREE, &(text() + second), STRIP);
     cluster.join(&[THREE]);
     cluster.pass(LONG);
@@ -357,7 +362,7 @@ fn an_operator_switches_off_a_node_that_waits_for_its_on() {
 
 #[test]
 fn a_power_supply_that_the_cluster_has_left_off_is_no_evidence() {
-    let second = "[fencing.right]\nagent = \"fence_pdu\"\nnodes = { gamma = \"9\" }\n";
+    let second = "[fencing.right]\nagent = \"fence_apc\"\nnodes = { gamma = \"9\" }\n";
     let levels = "[nodes.gamma]\nfencing = [[\"pdu\", \"right\"]]\n";
     let mut cluster = Cluster::described(THREE, &(text().replace("[nodes.gamma]\n", levels) + second), STRIP);
     cluster.join(&[THREE]);
@@ -408,7 +413,7 @@ fn an_operator_switches_a_node_off_and_on() {
 #[test]
 fn a_disabled_device_is_not_called() {
     let mut cluster = cluster();
-    let text = text().replace("agent = \"fence_pdu\"", "agent = \"fence_pdu\"\nenabled = false");
+    let text = text().replace("agent = \"fence_apc\"", "agent = \"fence_apc\"\nenabled = false");
     cluster.ask("alpha", ControlRequest::apply(text, None));
     assert!(risks(&mut cluster).contains("gamma cannot be fenced now: pdu is disabled"));
     isolate_gamma(&mut cluster);
@@ -507,7 +512,7 @@ fn an_unstable_node_runs_its_instance_and_is_the_last_choice_for_the_promotion()
 
 #[test]
 fn a_node_whose_only_device_is_disabled_is_not_fenced_and_no_preview_says_so() {
-    let text = text().replace("agent = \"fence_pdu\"", "agent = \"fence_pdu\"\nenabled = false");
+    let text = text().replace("agent = \"fence_apc\"", "agent = \"fence_apc\"\nenabled = false");
     let mut cluster = Cluster::described(THREE, &text, STRIP);
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(10));

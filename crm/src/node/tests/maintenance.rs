@@ -163,11 +163,12 @@ fn a_failed_service_shows_that_it_waits_for_a_confirmation() {
 #[test]
 fn an_instance_does_not_move_while_an_unmanaged_one_fills_the_limit() {
     for unmanaged in ["beta", "gamma"] {
-        let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'\nreplicas = 1", true, &[]);
-        it.cluster.running = ["beta", "gamma"].map(|host| (node(host), "many--web0".to_owned())).into();
+        let mut it = Scenario::with("many", "[clones.all]\nresource = 'many'\nreplicas = 2", true, &[]);
+        it.cluster.running = ["beta", "gamma", "far"].map(|host| (node(host), "many--web0".to_owned())).into();
         it.request("beta", node_mode(unmanaged, Some(config::NodeMode::Maintenance)));
         [Cleanup, Manage].into_iter().for_each(|step| it.take(step));
-        assert_eq!(it.copies(), [format!("many--web0 on {unmanaged}")], "{}", it.cluster.last_events(30));
+        let has_stayed = it.copies().contains(&format!("many--web0 on {unmanaged}"));
+        assert_eq!((it.copies().len(), has_stayed), (2, true), "{}", it.cluster.last_events(30));
     }
 }
 

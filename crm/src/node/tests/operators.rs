@@ -190,11 +190,9 @@ fn cleanup_looks_again_also_where_nothing_failed() {
     let other = THREE.iter().copied().find(|name| *name != place).unwrap();
     // An administrator starts a second copy of web by hand.
     cluster.running.insert((node(other), "web".to_owned()));
-    cluster.pass(Duration::from_secs(60));
-    assert!(cluster.running.len() == 2, "no monitor runs on other nodes");
     assert!(cluster.change("alpha", ControlRequest::Cleanup { resource: Some(resource("web")), node: None }));
-    cluster.pass(Duration::from_secs(60));
-    assert_eq!(cluster.running.len(), 1);
+    cluster.settle();
+    assert_eq!(cluster.running.len(), 1, "the search has had no time");
     assert!(cluster.fenced.is_empty());
 }
 

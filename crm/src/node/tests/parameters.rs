@@ -82,7 +82,12 @@ fn a_cleanup_does_not_end_a_roll_out() {
     cluster.failing.insert("start many".to_owned());
     apply(&mut cluster, &clone(2, ""));
     cluster.pass(Duration::from_secs(15));
-    assert_eq!((cluster.running.len(), last_ip(&cluster, "check many")), (2, "1"), "{}", cluster.last_events(40));
+    assert_eq!(
+        (cluster.running.len(), last_ip(&cluster, "check many on beta")),
+        (2, "1"),
+        "{}",
+        cluster.last_events(40)
+    );
     cluster.failing.clear();
     cluster.events.clear();
     change(&mut cluster, CLEANUP);

@@ -34,7 +34,7 @@ const ME: &str = "beta";
 const INTERVAL: usize = 20;
 
 /// Variants of messages and changes that were added after protocol version 7.
-const LATER: [&str; 0] = [];
+const LATER: [&str; 1] = ["search"];
 
 /// Metadata of a fence agent that must unfence nodes.
 const METADATA: &str = "<resource-agent name=\"fence_pdu\"><actions><action name=\"on\" automatic=\"1\"/><action \

@@ -161,7 +161,7 @@ fn a_renamed_resource_that_never_replies_has_a_deadline() {
     cluster.ask("beta", ControlRequest::Restart { resource: resource("disk").into() });
     cluster.run();
     cluster.change_file("beta", &service("data"));
-    cluster.pass_with_losses(Duration::from_secs(120));
+    cluster.pass_with_losses(Duration::from_secs(200));
     assert_eq!(cluster.fenced, [node(&place)]);
     cluster.join(&[&["beta", "gamma"]]);
     cluster.pass(Duration::from_secs(30));

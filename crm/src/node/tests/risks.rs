@@ -361,15 +361,16 @@ fn nothing_starts_on_a_virtual_machine_that_joins_with_a_watchdog() {
 }
 
 #[test]
-fn disabled_startup_fencing_is_a_risk_and_ends_with_maintenance_mode() {
+fn disabled_startup_fencing_is_a_risk() {
     let mut cluster = Cluster::started(THREE, "[properties]\nmaintenance-mode = true\nstartup-fencing = false\n");
     assert!(shown(&mut cluster, "alpha", ProblemKind::Fencing).concat().contains("`startup-fencing` is off"));
-    assert_eq!(cluster.summary("alpha").overrides[0].undo, "paceline property unset maintenance-mode startup-fencing");
 }
 
 #[test]
 fn maintenance_mode_keeps_unseen_nodes_from_being_fenced() {
-    let mut cluster = Cluster::new(THREE, &file(THREE, &(service("web") + "[properties]\nmaintenance-mode = true\n")));
+    let mut cluster = Cluster::started(THREE, &(service("web") + "[properties]\nmaintenance-mode = true\n"));
+    THREE.iter().for_each(|name| cluster.power_off(name));
+    ["alpha", "beta"].iter().for_each(|name| cluster.boot(name));
     cluster.join(&[&["alpha", "beta"]]);
     cluster.pass(Duration::from_secs(120));
     let is_fenced = |cluster: &Cluster| cluster.events.iter().any(|(_, it)| it.text.contains("gamma is confirmed off"));

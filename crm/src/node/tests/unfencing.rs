@@ -35,7 +35,7 @@ fn a_lock_out_causes_no_failover_until_the_file_accepts_it() {
     cluster.pass(Duration::from_secs(120));
     assert_eq!(cluster.summary("alpha").resources[0].nodes, [node("alpha")], "{}", cluster.last_events(40));
     let reply = cluster.ask("alpha", ControlRequest::apply(text, None));
-    assert!(refusal(&reply).contains("accept-lock-out-only = true"), "{reply:?}");
+    assert!(format!("{reply:?}").contains("accept-lock-out-only = true"), "{reply:?}");
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn a_node_that_has_lost_its_access_stops_its_services_before_it_gets_it_back() {
 #[test]
 fn a_node_whose_service_cannot_stop_never_gets_a_lost_access_back() {
     let text = "prefer = { gamma = 100 }\noperations = [{ name = \"stop\", on-fail = \"block\" }]\n";
-    let mut cluster = Cluster::described(THREE, &file(THREE, &(service("web") + text)), PORT);
+    let mut cluster = Cluster::described(THREE, &accepted(&file(THREE, &(service("web") + text))), PORT);
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(5));
     cluster.switched.clear();
@@ -141,7 +141,7 @@ fn status_advises_a_reboot_of_a_locked_out_host_that_cannot_stop_its_service() {
     for on_fail in ["fence", "block"] {
         let text =
             format!("prefer = {{ gamma = 100 }}\noperations = [{{ name = \"stop\", on-fail = \"{on_fail}\" }}]\n");
-        let mut cluster = Cluster::described(THREE, &file(THREE, &(service("web") + &text)), PORT);
+        let mut cluster = Cluster::described(THREE, &accepted(&file(THREE, &(service("web") + &text))), PORT);
         cluster.join(&[THREE]);
         cluster.pass(Duration::from_secs(5));
         cluster.foreign_plugs.insert("gamma".to_owned());

@@ -14,12 +14,27 @@ fn blocking() -> String {
     PROMOTABLE.replace("operations = [", "operations = [{ name = 'stop', on-fail = 'block' },")
 }
 
-/// Returns a cluster whose primary runs on alpha. Each node can be promoted.
-pub(super) fn with_primary(text: &str) -> Cluster {
-    let mut cluster = Cluster::started(THREE, text);
+fn offer_promotions(cluster: &mut Cluster) {
     for (host, score) in THREE.iter().zip(["30", "20", "10"]) {
         cluster.set_attribute(host, "master-many", Some(score));
     }
+}
+
+/// Returns a cluster without a primary. The probe of the instance on alpha has failed in maintenance mode.
+fn with_unknown_role() -> Cluster {
+    let mut cluster = Cluster::idle(THREE, PROMOTABLE);
+    assert!(cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance))));
+    cluster.answers.insert("check many on alpha".to_owned(), 1);
+    cluster.ask("beta", ControlRequest::Cleanup { resource: None, node: None });
+    offer_promotions(&mut cluster);
+    cluster.pass(Duration::from_secs(15));
+    cluster
+}
+
+/// Returns a cluster whose primary runs on alpha. Each node can be promoted.
+pub(super) fn with_primary(text: &str) -> Cluster {
+    let mut cluster = Cluster::started(THREE, text);
+    offer_promotions(&mut cluster);
     cluster.pass(Duration::from_secs(30));
     assert!(cluster.promoted.contains(&(node("alpha"), "many".to_owned())));
     cluster
@@ -71,10 +86,7 @@ fn no_history_of_a_broken_agent_promotes_a_second_instance() {
 
 #[test]
 fn a_promotion_waits_for_a_failed_probe_in_maintenance_until_its_repair() {
-    let mut cluster = with_primary(PROMOTABLE);
-    assert!(cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance))));
-    cluster.pass(Duration::from_secs(1));
-    cluster.promoted.clear();
+    let mut cluster = with_unknown_role();
     for (code, promoted) in [(1, 0), (0, 1)] {
         cluster.answers.insert("check many on alpha".to_owned(), code);
         cluster.request("beta", ControlRequest::Cleanup { resource: None, node: None });
@@ -126,14 +138,24 @@ fn the_loss_of_a_former_primary_in_maintenance_promotes_no_second_instance() {
 
 #[test]
 fn a_standby_that_reports_the_wrong_role_does_not_end_the_wait() {
-    let mut cluster = with_primary(PROMOTABLE);
-    assert!(cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance))));
-    cluster.failing.insert("check many on alpha".to_owned());
-    cluster.request("beta", ControlRequest::Cleanup { resource: None, node: None });
-    cluster.pass(Duration::from_secs(15));
-    cluster.promoted.insert((node("gamma"), "many".to_owned()));
+    let mut cluster = with_unknown_role();
+    cluster.promoted = ["alpha", "gamma"].map(|host| (node(host), "many".to_owned())).into();
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.promoted.len(), 1);
+}
+
+#[test]
+fn a_primary_in_maintenance_gets_no_successor() {
+    let mut cluster = with_primary(PROMOTABLE);
+    assert!(cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance))));
+    cluster.promoted.clear();
+    for (request, promoted) in
+        [(ControlRequest::Cleanup { resource: None, node: None }, 0), (node_mode("alpha", None), 1)]
+    {
+        cluster.request("beta", request);
+        cluster.pass(Duration::from_secs(30));
+        assert_eq!(cluster.promoted.len(), promoted, "{}", cluster.last_events(40));
+    }
 }
 
 #[test]

@@ -165,6 +165,24 @@ impl ServiceGroup {
         }
     }
 
+    /// Records whether the running service has processes of its own. Another daemon may run it instead.
+    pub(crate) fn record_ownership(&self) {
+        let file = self.escaped.ownership();
+        // Without the record, only a stop shows the end of the service.
+        let _ = if self.remaining().is_some() { fs::write(file, "") } else { fs::remove_file(file) };
+    }
+
+    /// Returns `true` if the service had processes of its own, and all have ended.
+    pub(crate) fn has_ended(&self) -> bool {
+        self.escaped.ownership().exists() && self.remaining().is_none()
+    }
+
+    /// Returns `extra_time` if a process would use it to end in order, and otherwise none.
+    pub(crate) fn usable_time(&self, extra_time: Duration) -> Duration {
+        let is_used = !extra_time.is_zero() && self.members().iter().any(|it| it.handles_sigterm());
+        if is_used { extra_time } else { Duration::ZERO }
+    }
+
     /// Ends all processes of the group: sends SIGTERM, and SIGKILL to the remaining ones after `time_limit`.
     ///
     /// # Errors

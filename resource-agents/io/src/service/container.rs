@@ -11,13 +11,15 @@ use crate::process::run;
 use crate::program::{Context, start_program};
 use config::{Container, Engine, Mount, ResourceId};
 use nix::sys::signal::Signal;
-use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, reason_of, redact_env};
+use resource_agents::{
+    Exit, Invocation, InvocationResult, Outcome, ServiceAction, ServiceTask, StartError, reason_of, redact_env,
+};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 /// Messages of the engines for a container that does not exist.
 const ABSENT_MESSAGES: [&str; 3] = ["no such container", "no container with", "no such object"];
@@ -87,8 +89,10 @@ impl SharedState {
     pub(super) async fn start_container(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
         let resource = &task.resource;
         let name = self.container_name(resource);
-        if self.find_main(task, container).await.is_ok() {
-            return ok();
+        match self.find_main(task, container).await {
+            Ok(_) => return ok(),
+            Err(unable @ (Outcome::NotInstalled, _)) => return unable,
+            Err(_) => {}
         }
         // After a power failure or an interrupted start, the name is still in use.
         if let Err(verdict) = self.remove_container(task, container, 0).await {
@@ -126,6 +130,10 @@ impl SharedState {
         let is_idle = container.agent.is_some() && container.args.is_empty();
         if let Some(run) = container.run.as_deref().or(is_idle.then_some(IDLE_COMMAND)) {
             args.extend(words(&["/bin/sh", "-c", run]));
+        }
+        // Without a record, the container counts as stopped even if its engine fails.
+        if let Err(error) = self.notes.write(resource, &ServiceRecord { main: None, group: None }) {
+            return (Outcome::Error, format!("cannot record that {resource} is running: {error}"));
         }
         let finished = self.run_engine(container, &engine_env, args, task.timeout).await;
         if finished.exit != Exit::Code(0) {
@@ -170,23 +178,27 @@ impl SharedState {
     }
 
     pub(super) async fn stop_container(&self, task: &ServiceTask, container: &Container) -> Verdict {
-        let known = match self.notes.read(&task.resource) {
-            Ok(note) => note.and_then(|note| note.main),
+        let (has_record, known) = match self.notes.read(&task.resource) {
+            Ok(note) => (note.is_some(), note.and_then(|note| note.main)),
             Err(verdict) => return verdict,
         };
         known.into_iter().for_each(release_scopes);
         // A program that ignores SIGTERM uses all of this time.
-        let time_limit = (task.timeout / 2).as_secs().max(1);
-        let (main, grace) = match known {
+        let extra_time =
+            if known.is_some_and(ProcessIdentity::handles_sigterm) { task.extra_time } else { Duration::ZERO };
+        let grace = task.timeout / 2 + extra_time;
+        let time_limit = grace.as_secs().max(1);
+        let (main, removal_grace) = match known {
             // The main process has ended, and a query to the engine would prolong the downtime. If an operator has
             // started the container again manually, its removal stops it.
             Some(main) if !main.is_alive() => (None, time_limit),
             known => match self.inspect(task, container, task.timeout / 4).await {
                 Ok(None) => (known, 0),
                 Ok(Some(found)) => (found.main.or(known), 0),
-                Err((Outcome::NotInstalled, _)) if known.is_none() => (None, 0),
+                Err((outcome, _)) if known.is_none() && outcome == Outcome::NotInstalled => (None, 0),
+                Err((_, why)) if known.is_none() => return (ServiceAction::Stop.without_engine(has_record), why),
                 Err(verdict) => match known.filter(|_| !shares_processes(container)) {
-                    Some(main) => return self.stop_without_engine(task, main, &verdict.1).await,
+                    Some(main) => return self.stop_without_engine(task, main, grace, &verdict.1).await,
                     None => return verdict,
                 },
             },
@@ -195,9 +207,9 @@ impl SharedState {
             let args =
                 vec!["stop".to_owned(), "-t".to_owned(), time_limit.to_string(), self.container_name(&task.resource)];
             // The result does not matter: the container is removed below, and the end of its main process is checked.
-            self.run_engine(container, &BTreeMap::new(), args, task.timeout * 3 / 4).await;
+            self.run_engine(container, &BTreeMap::new(), args, grace + task.timeout / 4).await;
         }
-        if let Err(verdict) = self.remove_container(task, container, grace).await {
+        if let Err(verdict) = self.remove_container(task, container, removal_grace).await {
             // The check that follows a failed stop uses this record.
             if let Ok(Some(ContainerState { main: main @ Some(_), .. })) =
                 self.inspect(task, container, task.timeout).await
@@ -219,9 +231,15 @@ impl SharedState {
 
     /// Ends the main process of a container, and with it all others, because the engine does not respond. The next
     /// start removes the container.
-    async fn stop_without_engine(&self, task: &ServiceTask, main: ProcessIdentity, why: &str) -> Verdict {
+    async fn stop_without_engine(
+        &self,
+        task: &ServiceTask,
+        main: ProcessIdentity,
+        grace: Duration,
+        why: &str,
+    ) -> Verdict {
         tracing::warn!("{} is stopped by its main process {}: {why}", task.resource, main.pid);
-        for (signal, time_limit) in [(Signal::SIGTERM, task.timeout / 2), (Signal::SIGKILL, EXIT_TIMEOUT)] {
+        for (signal, time_limit) in [(Signal::SIGTERM, grace), (Signal::SIGKILL, EXIT_TIMEOUT)] {
             main.signal(signal);
             if timeout(time_limit, main.wait_for_end()).await.is_ok() {
                 self.notes.delete(&task.resource);
@@ -239,30 +257,45 @@ impl SharedState {
         container: &Container,
     ) -> Result<ProcessIdentity, Verdict> {
         let resource = &task.resource;
-        let main = match self.notes.read(resource)?.and_then(|note| note.main) {
+        let record = self.notes.read(resource)?;
+        let ended = |main: ProcessIdentity| (Outcome::NotRunning, format!("main process {} has ended", main.pid));
+        let main = match record.as_ref().and_then(|note| note.main) {
             Some(main) if main.is_alive() => main,
+            // An operator may have started the container again.
+            Some(main) if task.is_probe || task.is_unmanaged => {
+                self.ask_engine(task, container).await.map_err(|_| ended(main))?
+            }
             // A query to the engine would take a tenth of a second and is not needed.
-            Some(main) => return Err((Outcome::NotRunning, format!("main process {} has ended", main.pid))),
-            None => match self.inspect(task, container, task.timeout).await? {
-                Some(ContainerState { main: Some(main), .. }) => {
-                    if let Err(error) = self.notes.write(resource, &ServiceRecord { main: Some(main), group: None }) {
-                        tracing::warn!(%error, "cannot record that {resource} is running");
-                    }
-                    order_scopes(main);
-                    main
-                }
-                // The container has exited, was never started, or is reported as running without a process.
-                _ => return Err(self.check_image(task, container).await),
-            },
+            Some(main) => return Err(ended(main)),
+            None => self.ask_engine(task, container).await.map_err(|(outcome, why)| match outcome {
+                Outcome::Error => (task.action.without_engine(record.is_some()), why),
+                _ => (outcome, why),
+            })?,
         };
         self.watch_process(resource, main);
         if is_frozen(main.pid) { Err((Outcome::Error, "the container is paused".to_owned())) } else { Ok(main) }
     }
 
+    /// Returns the main process of a container that its engine reports as running, and records it.
+    async fn ask_engine(&self, task: &ServiceTask, container: &Container) -> Result<ProcessIdentity, Verdict> {
+        // An engine that hangs must not use up the time of the task.
+        let began = Instant::now();
+        let time_left = || (task.timeout * 9 / 10).saturating_sub(began.elapsed());
+        let Some(ContainerState { main: Some(main), .. }) = self.inspect(task, container, time_left()).await? else {
+            // The container has exited, was never started, or is reported as running without a process.
+            return Err(self.check_image(container, time_left()).await);
+        };
+        if let Err(error) = self.notes.write(&task.resource, &ServiceRecord { main: Some(main), group: None }) {
+            tracing::warn!(%error, "cannot record that {} is running", task.resource);
+        }
+        order_scopes(main);
+        Ok(main)
+    }
+
     /// Returns "not running" for a container whose image exists, otherwise the error that prevents its start.
-    async fn check_image(&self, task: &ServiceTask, container: &Container) -> Verdict {
+    async fn check_image(&self, container: &Container, limit: Duration) -> Verdict {
         let args = ["image", "inspect", "--format=x", &container.image].map(str::to_owned).to_vec();
-        let finished = self.run_engine(container, &BTreeMap::new(), args, task.timeout).await;
+        let finished = self.run_engine(container, &BTreeMap::new(), args, limit).await;
         match finished.exit {
             Exit::Code(0) => (Outcome::NotRunning, String::new()),
             _ => self.engine_error(container, &finished),

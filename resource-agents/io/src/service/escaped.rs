@@ -44,6 +44,11 @@ impl EscapedProcesses {
         format!("{}+docker", self.file.display()).into()
     }
 
+    /// Returns the path of the file that shows that the service has had processes of its own since its start.
+    pub(super) fn ownership(&self) -> PathBuf {
+        format!("{}+own", self.file.display()).into()
+    }
+
     /// Returns `true` if a start has left processes or containers.
     pub(crate) fn exists(&self) -> bool {
         self.file.exists() || self.docker_filters().exists()

@@ -68,6 +68,16 @@ impl ProcessIdentity {
         self.read("status").contains(&format!("\nUid:\t{}\t", nix::unistd::getuid()))
     }
 
+    /// Returns `true` if the process may end in order after SIGTERM: it handles or waits for that signal, and is not
+    /// stopped.
+    pub(super) fn handles_sigterm(self) -> bool {
+        let status = self.read("status");
+        let masks = status.lines().filter_map(|it| it.strip_prefix("SigCgt:\t").or(it.strip_prefix("SigBlk:\t")));
+        let has_sigterm =
+            |mask| u64::from_str_radix(mask, 16).is_ok_and(|it| it >> (Signal::SIGTERM as u32 - 1) & 1 == 1);
+        !status.contains("\nState:\tT") && masks.into_iter().any(has_sigterm)
+    }
+
     /// Returns `true` if the file of the program has this name. Unlike the name of a process, the kernel sets it.
     #[must_use]
     pub fn executes(self, name: &str) -> bool {

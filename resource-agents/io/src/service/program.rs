@@ -95,14 +95,15 @@ impl SharedState {
         });
     }
 
-    pub(super) async fn stop_program(&self, resource: &ResourceId, limit: Duration) -> Verdict {
-        let note = match self.notes.read(resource) {
+    pub(super) async fn stop_program(&self, task: &ServiceTask) -> Verdict {
+        let note = match self.notes.read(&task.resource) {
             Ok(Some(note)) => note,
             Ok(None) => return ok(),
             Err(verdict) => return verdict,
         };
         // The other half of the timeout is left for killing processes that ignore SIGTERM.
-        self.end_group(resource, &note, limit / 2).await.unwrap_or_else(ok)
+        let extra_time = note.group.as_ref().map(|it| it.usable_time(task.extra_time)).unwrap_or_default();
+        self.end_group(&task.resource, &note, task.timeout / 2 + extra_time).await.unwrap_or_else(ok)
     }
 
     /// Ends all processes of a program. Returns the verdict to report if that fails.

@@ -140,20 +140,6 @@ impl Units {
         verdict
     }
 
-    /// Returns the time that systemd gives a unit to stop, or the service of a socket or timer if that is longer. It is
-    /// [`Duration::MAX`] if there is no limit, and `None` if it is unknown.
-    pub(super) async fn stop_time(&self, unit: &str) -> Option<Duration> {
-        let (link, mut longest) = (self.connection().await.ok()?, None);
-        for id in systemctl::with_triggered(&real_unit_name(unit)).await? {
-            let Some(interface) = result_interface(&id) else { continue };
-            let path: OwnedObjectPath = link.call_manager("LoadUnit", &id).await.ok()?;
-            let name = if id.ends_with(".service") { "TimeoutStopUSec" } else { "TimeoutUSec" };
-            let value = link.call::<_, OwnedValue>(path.as_str(), PROPERTIES, "Get", &(interface, name)).await;
-            longest = longest.max(value.ok().and_then(|it| u64::try_from(it).ok()));
-        }
-        longest.map(|it| if it == u64::MAX { Duration::MAX } else { Duration::from_micros(it) })
-    }
-
     /// Kills all processes of a unit, and those of the service of a socket or timer.
     pub(super) async fn kill(&self, unit: &str) {
         for id in systemctl::with_triggered(&real_unit_name(unit)).await.unwrap_or_default() {

@@ -52,6 +52,7 @@ impl Scenario {
             reason: None,
             elapsed: Duration::ZERO,
             lacks_program: false,
+            is_unproven: false,
             queued: Default::default(),
             log: Vec::new(),
         };

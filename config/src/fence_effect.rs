@@ -1,5 +1,5 @@
-//! Effects of fence devices. A device that cuts the power ends everything on a host. One that locks it out of a disk leaves
-//! it running, and a watchdog is paused with its virtual machine. The cluster file must accept these two risks.
+//! Effects of fence devices. A device that cuts the power ends everything on a host. One that locks it out of a disk
+//! leaves it running, and a watchdog is paused with its virtual machine. The cluster file must accept these two risks.
 
 use crate::agent::AgentRef;
 use crate::cluster::Config;
@@ -20,8 +20,9 @@ const LOCK_OUT_AGENTS: &str = "brocade cisco_mds compute ifmib mpath sanbox2 scs
 
 /// Agents, without `fence_`, whose `off` returns when the power is off, besides those of management boards.
 const POWER_AGENTS: &str = "aliyun apc apc_snmp aws azure_arm bladecenter cdu cisco_ucs cyberpower_ssh docker drac drac5 \
-    dummy eaton_snmp emerson eps gce hpblade ibm_powervs ibm_vpc ibmblade ilo_moonshot ipdu kubevirt lindypdu lpar netio \
-    openstack pve raritan raritan_px3 rhevm sandbox tripplite_snmp vbox virsh vmware_rest vmware_soap wti xenapi";
+    dummy eaton_snmp ecloud emerson eps gce hds_cb hpblade ibm_powervs ibm_vpc ibmblade ibmz ilo_moonshot intelmodular \
+    ipdu ironic kubevirt ldom lindypdu lpar netio openstack powerman pve raritan raritan_px3 rhevm sandbox skalar \
+    tripplite_snmp vbox virsh virt vmware vmware_rest vmware_soap vmware_vcloud wti xenapi xvm zvmip";
 
 /// OCF agents that only give access to a disk, so that a lock-out ends their effect.
 const DISK_AGENTS: [&str; 7] = ["Filesystem", "LVM", "LVM-activate", "Raid1", "ZFS", "crypt", "mdraid"];

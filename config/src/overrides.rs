@@ -96,8 +96,8 @@ impl Configuration {
         self.chain(name)?.last()?.meta.iter().find_map(|set| set.id.strip_prefix(HELD_BY))
     }
 
-    /// Returns the command that lets the cluster manage a resource again. There is none if the option that prevents this
-    /// is in the defaults, or has a rule.
+    /// Returns the command that lets the cluster manage a resource again. There is none if the option that prevents
+    /// this is in the defaults, or has a rule.
     #[must_use]
     pub fn manage_command(&self, name: &str) -> Option<String> {
         if let Some(node) = self.holding_node(name) {

@@ -145,7 +145,7 @@ pub enum Exit {
     Refused(String),
     /// The program could not be started.
     NotStarted(StartError),
-    /// Result of a [`crate::ServiceTask`], or of a look at the processes: the outcome and its reason, which may be empty.
+    /// Result of a [`crate::ServiceTask`], or of a look at the processes: the outcome, and its reason if any.
     Reported(Outcome, String),
 }
 

@@ -37,7 +37,7 @@ pub use operation::{ActionReport, Operation, OrderId};
 pub use outcome::Outcome;
 pub use reason::{REASON_LIMIT, reason_of, single_line};
 pub use redact::{Mask, redact, redact_env, redact_values};
-pub use stop_policy::{STOP_CHECK_TIME, StopPolicy};
+pub use stop_policy::{MAX_EXTRA_TIME, STOP_CHECK_TIME, StopPolicy};
 pub use task::{ServiceAction, ServiceTask};
 pub use unit::UnitState;
 pub use unit_properties::UnitProperties;

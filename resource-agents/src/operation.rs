@@ -75,8 +75,8 @@ impl Operation {
         self.name == OperationName::Monitor && self.interval.is_none()
     }
 
-    /// Returns `true` for a `check` whose failure does not show the end of its service. The cluster has run the service,
-    /// and a command such as `curl -f` also fails while it hangs.
+    /// Returns `true` for a `check` whose failure does not show the end of its service. The cluster has run the
+    /// service, and a command such as `curl -f` also fails while it hangs.
     pub(crate) fn needs_proof(&self) -> bool {
         self.name == OperationName::Monitor
             && self.last_seen >= LastSeen::Running

@@ -7,8 +7,8 @@ use std::time::Duration;
 /// Additional time of a planned stop, as a multiple of its timeout.
 const EXTRA_TIME_FACTOR: u32 = 5;
 
-/// Maximum additional time of a planned stop.
-const MAX_EXTRA_TIME: Duration = Duration::from_secs(300);
+/// Maximum additional time of a planned stop, unless a unit has a stop timeout of its own.
+pub const MAX_EXTRA_TIME: Duration = Duration::from_secs(300);
 
 /// Additional time for a unit. systemd ends the stop earlier, after the timeout of the unit.
 const UNIT_EXTRA_TIME: Duration = Duration::from_secs(3600);

@@ -60,8 +60,8 @@ pub enum ServiceAction {
 }
 
 impl ServiceAction {
-    /// Returns the outcome of this action for a container whose engine fails. Each start is recorded first, so without a
-    /// record since the boot, no container runs: the node only cannot run one.
+    /// Returns the outcome of this action for a container whose engine fails. Each start is recorded first, so without
+    /// a record since the boot, no container runs: the node only cannot run one.
     #[must_use]
     pub fn without_engine(self, has_record: bool) -> Outcome {
         match self {

@@ -647,7 +647,7 @@ pub(crate) static OPERATION: Section = Section {
             "timeout",
             duration_between(10, DAY),
             OptionDefault::Unset("`timeout` of `[defaults.operation]`"),
-            "Timeout of the operation, which counts as a failure. After a failed stop, the node is fenced.",
+            "Timeout of the operation, which counts as a failure. A planned stop gets more time.",
         ),
         Opt::new(
             "on-fail",

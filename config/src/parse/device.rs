@@ -115,6 +115,9 @@ fn read_agent(fields: &Fields<'_>, report: &mut Report<'_>) -> String {
     } else if text == "fence_watchdog" {
         let hint = format!("use \"{WATCHDOG}\": see docs/fencing.md");
         report.error(agent.span, format!("{text:?} works only in Pacemaker"), Some(hint));
+    } else if text == "fence_sbd" {
+        let message = format!("{text:?} relies on a watchdog that the cluster cannot check");
+        report.reject_new(agent.span, message, Some(format!("use \"{SBD}\": see docs/fencing/sbd.md")));
     } else if text.starts_with("ocf:") || text.starts_with("systemd:") {
         let hint = "a fence agent is a program such as \"fence_ipmilan\"".to_owned();
         report.error(agent.span, format!("{text:?} is a resource agent, not a fence agent"), Some(hint));

@@ -293,8 +293,17 @@ fn summarize_roll_out(
 /// Returns the instruction that ends the maintenance mode of a node.
 pub(crate) fn end_maintenance(cib: &Cib, node: &NodeId) -> String {
     match cib.definitions.properties.maintenance_mode {
-        true => "paceline property set maintenance-mode=false".to_owned(),
+        true => end_cluster_maintenance(cib),
         false => format!("paceline node online {node}"),
+    }
+}
+
+/// Returns the command that ends the maintenance mode of the cluster. It also ends a disabled `startup-fencing`, which
+/// belongs to such work.
+fn end_cluster_maintenance(cib: &Cib) -> String {
+    match cib.config.properties.startup_fencing {
+        true => "paceline property set maintenance-mode=false".to_owned(),
+        false => "paceline property unset maintenance-mode startup-fencing".to_owned(),
     }
 }
 
@@ -364,7 +373,7 @@ pub(super) fn describe_override(cib: &Cib, active: &ActiveOverride) -> OverrideS
         }
         ActiveOverride::Maintenance => (
             "the cluster is in maintenance mode: it starts, stops and monitors nothing".to_owned(),
-            "paceline property set maintenance-mode=false".to_owned(),
+            end_cluster_maintenance(cib),
         ),
     };
     OverrideSummary { what, undo }

@@ -36,7 +36,7 @@ impl AttemptPlan {
             FencingAction::Off => !can_switch_off(descriptions, device),
             FencingAction::Reboot => match reboot_method(descriptions, device) {
                 _ if device.only_isolates() => false,
-                // The `off` of an unknown agent may only isolate the node. Its own `reboot` knows when `on` is safe.
+                // The `off` of an unknown agent may only isolate the node, so it decides itself what a `reboot` does.
                 RebootMethod::Halves => !device.cuts_power(),
                 method => method == RebootMethod::Whole,
             },

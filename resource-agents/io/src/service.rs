@@ -46,7 +46,7 @@ use crate::process::RunnerOptions;
 use crate::process::lock;
 use config::{Config, ResourceId, Service};
 use record::ServiceRecords;
-use resource_agents::{Exit, InvocationResult, Outcome, ServiceAction, ServiceTask, UnitGuards};
+use resource_agents::{Exit, InvocationResult, MAX_EXTRA_TIME, Outcome, ServiceAction, ServiceTask, UnitGuards};
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::path::PathBuf;
@@ -213,7 +213,12 @@ impl SharedState {
                 if task.is_forced {
                     self.units.kill(unit).await;
                 }
-                self.units.run_action(action, &task.resource, unit).await
+                // Only a planned stop has extra time.
+                let (is_planned, limit) = (!task.extra_time.is_zero(), task.timeout + MAX_EXTRA_TIME);
+                tokio::select! {
+                    verdict = self.units.run_action(action, &task.resource, unit) => verdict,
+                    never = self.units.limit_stop(unit, limit), if is_planned => match never {},
+                }
             }
             (Service::Address(address), action) => self.addresses.run_action(action, task, address).await,
             (Service::Container(container), ServiceAction::Start) => self.start_parts(task, container).await,

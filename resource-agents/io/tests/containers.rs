@@ -161,6 +161,7 @@ async fn containers_are_judged_by_their_processes() {
         whatever_was_left_behind_is_replaced(&world).await;
         what_cannot_run_says_why(&world).await;
         a_broken_engine_only_rules_out_an_idle_node(&world).await;
+        only_a_container_that_is_ending_gets_extra_time(&world).await;
         a_start_that_is_cut_short_leaves_nothing(&world).await;
         an_engine_that_hangs_does_not_prevent_a_stop(&world).await;
     }
@@ -272,6 +273,22 @@ async fn a_broken_engine_only_rules_out_an_idle_node(world: &World) {
         assert_eq!(broken.ask(&service, action).await.0, Outcome::Error);
     }
     assert_eq!(world.node().ask(&service, ServiceAction::Stop).await, (Outcome::Ok, String::new()));
+}
+
+async fn only_a_container_that_is_ending_gets_extra_time(world: &World) {
+    let (mut node, saved) = (world.node(), world.scratch.0.join("saved"));
+    node.extra_time = Duration::from_secs(60);
+    fs::copy("/usr/bin/tini-static", world.scratch.0.join("tini")).expect("apt install tini");
+    let slow = "exec /data/tini -- sh -c \"trap 'sleep 5; : >/data/saved; exit' TERM; while :; do sleep 0.1; done\"";
+    // Node.js behaves like this as process 1.
+    let deaf = "trap 'trap - TERM' TERM; while :; do sleep 0.1; done";
+    for (run, saves) in [(slow, true), (deaf, false)] {
+        let service = Service::Container(Box::new(Container { run: Some(run.to_owned()), ..world.container() }));
+        assert_eq!(node.ask(&service, ServiceAction::Start).await, (Outcome::Ok, String::new()));
+        let began = Instant::now();
+        assert_eq!(node.ask_within(&service, ServiceAction::Stop, Duration::from_secs(6)).await.0, Outcome::Ok);
+        assert_eq!((fs::remove_file(&saved).is_ok(), began.elapsed() < TIME_LIMIT), (saves, true), "{run}");
+    }
 }
 
 async fn an_engine_that_hangs_does_not_prevent_a_stop(world: &World) {

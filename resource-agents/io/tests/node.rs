@@ -13,6 +13,8 @@ pub(crate) struct Node {
     done: mpsc::UnboundedReceiver<(u32, InvocationResult)>,
     pub(crate) changed: mpsc::UnboundedReceiver<ResourceId>,
     last: u32,
+    /// Extra time of each task, as for a planned stop.
+    pub(crate) extra_time: Duration,
 }
 
 impl Node {
@@ -25,7 +27,13 @@ impl Node {
             prefix: format!("paceline-test-{}-", std::process::id()),
             runner: RunnerOptions { env, ..RunnerOptions::default() },
         };
-        Node { services: Services::new(options, done_sender, changed_sender), done, changed, last: 0 }
+        Node {
+            services: Services::new(options, done_sender, changed_sender),
+            done,
+            changed,
+            last: 0,
+            extra_time: Duration::ZERO,
+        }
     }
 
     pub(crate) async fn ask(&mut self, service: &Service, action: ServiceAction) -> (Outcome, String) {
@@ -43,7 +51,7 @@ impl Node {
             self.last,
             ServiceTask {
                 is_unmanaged: false,
-                extra_time: Duration::ZERO,
+                extra_time: self.extra_time,
                 is_forced: false,
                 is_probe: false,
                 resource: name(),

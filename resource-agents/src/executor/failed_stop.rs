@@ -7,7 +7,7 @@
 //! | result of the check | report about the stop               |
 //! |---------------------|-------------------------------------|
 //! | not running         | ok, and why the stop failed         |
-//! | the same, but [without proof](Operation::needs_proof) | ok if the second stop has succeeded, otherwise the failure |
+//! | the same, but [without proof](Operation::needs_proof) | ok if the second stop succeeds, else the failure |
 //! | not installed       | ok if the service was never started, otherwise the failure of the stop |
 //! | running             | the failure of the stop             |
 //! | error, timeout      | the failure of the stop             |

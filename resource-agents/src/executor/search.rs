@@ -76,8 +76,9 @@ impl Search {
     /// stop removes a container.
     fn is_searched(&self, id: &ResourceId) -> bool {
         let outcome = self.outcomes.get(id).copied().unwrap_or(Outcome::NotRunning);
-        match self.probes.get(id).and_then(Option::as_ref).map(|it| &it.agent) {
-            _ if !self.services.all.contains(id.base_name()) => false,
+        let probe = self.probes.get(id).and_then(Option::as_ref);
+        match probe.map(|it| &it.agent) {
+            _ if !self.services.all.contains(id.base_name()) || probe.is_some_and(may_disturb) => false,
             _ if outcome != Outcome::NotRunning => outcome.is_agent_error(),
             Some(AgentRef::Service(Service::Program(_))) => false,
             Some(AgentRef::Service(Service::Container(_))) => self.services.unmanaged.contains(id.base_name()),
@@ -96,6 +97,13 @@ impl Search {
         self.due = Some(now + self.round.1);
         self.round.0.pop().filter(|id| self.is_searched(id))
     }
+}
+
+/// Returns `true` if a probe may disturb the copy on another node. The agents of MySQL delete a PID file whose process
+/// is not on this host, and all hosts may have mounted its directory.
+fn may_disturb(probe: &Operation) -> bool {
+    let is_mysql = matches!(&probe.agent, AgentRef::Ocf { kind, .. } if kind == "mysql" || kind == "mariadb");
+    is_mysql && probe.params.get("pid").is_some_and(|it| !it.starts_with("/run/") && !it.starts_with("/var/run/"))
 }
 
 /// Returns the request for a probe.

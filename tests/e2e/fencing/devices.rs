@@ -81,7 +81,7 @@ pub fn wrong_wiring() -> Result<(), String> {
     })
 }
 
-/// `fencing test` empties the node first, so that a device without an effect and a daemon that hangs start nothing twice.
+/// `fencing test` empties the node first, so that nothing runs twice if the device has no effect and a daemon hangs.
 fn first_test() -> Result<(), String> {
     with(&service("web", "prefer = { gamma = 100 }\nstickiness = 0"), |sandbox| {
         expect(sandbox, "paceline resource unmanage web && paceline fencing test gamma --yes", 1, "cannot move away")?;

@@ -79,12 +79,29 @@ fn umbrellas(hosts: &Hosts) -> Result<(), String> {
     Ok(())
 }
 
+/// A unit whose file is only linked stays installed when its resource is deleted. An alias leads to a unit that has a
+/// copy in `/etc`.
+fn own_files(hosts: &Hosts) -> Result<(), String> {
+    let install = r"
+        printf '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n' >/opt/app.service
+        for place in /lib /etc; do cp /opt/app.service $place/systemd/system/maria.service; done
+        ln -s maria.service /lib/systemd/system/my.service
+        systemctl enable /opt/app.service";
+    NODES.into_iter().try_for_each(|node| shell(hosts, node, install))?;
+    shell(hosts, "alpha", "for unit in app my; do paceline resource create $unit systemd:$unit --wait; done")?;
+    expect_refusal(hosts, "resource create twin systemd:maria", "manage the same unit, maria.service")?;
+    shell(hosts, "alpha", "for unit in app my; do paceline resource delete $unit --yes --wait; done")?;
+    let released = "cd /etc/systemd/system; test ! -L multi-user.target.wants/app.service; test -e app.service";
+    NODES.into_iter().try_for_each(|node| until(hosts, node, released))
+}
+
 /// Counts the processes through `systemctl disable`, boots, and each way in which a host or a resource can leave.
 pub fn run_once() -> Result<(), String> {
     let mut hosts = Hosts::with_package("debian", |_, _| Ok(()))?;
     NODES.into_iter().try_for_each(|node| shell(&hosts, node, JOIN))?;
     until(&hosts, "alpha", "paceline status | grep -q '3 of 3 votes'; paceline wait")?;
     umbrellas(&hosts)?;
+    own_files(&hosts)?;
 
     // beta has never had the alias while the cluster knew it. On alpha, Redis runs already, with a file of `systemctl
     // edit`.

@@ -55,7 +55,10 @@ pub fn search() -> Result<(), String> {
         sandbox
             .expect_steps("beta", &[(by_hand, 0, &[]), ("sh init start beta db; sh init start gamma web", 0, &[])])?;
         let is_shown = || sandbox.status("beta").is_ok_and(|it| watch::resource(&it, "web")["nodes"][0] == "gamma");
-        await_search("one copy of db, and web on gamma", || sandbox.running_nodes("db") == ["alpha"] && is_shown())
+        let only_alpha = [("[ \"$(echo box/*/run/db.pid)\" = box/alpha/run/db.pid ]", 0, &[][..])];
+        await_search("one copy of db, and web on gamma", || {
+            sandbox.expect_steps("beta", &only_alpha).is_ok() && is_shown()
+        })
     })
 }
 

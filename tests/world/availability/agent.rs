@@ -32,11 +32,11 @@ pub(crate) struct WorkloadCall(ServiceAction, Place, Runner);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Runner {
     Plain,
-    /// It kills the known processes of the service first.
+    /// The daemon kills the known processes of the service first.
     Kills,
-    /// It looks at these processes afterwards.
+    /// The daemon looks at these processes afterwards.
     Proves,
-    /// It calls the container engine.
+    /// The daemon calls the container engine.
     Engine(resource_agents::ServiceAction),
 }
 

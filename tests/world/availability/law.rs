@@ -13,8 +13,9 @@ pub(super) fn a_service_that_can_run_runs(Workload { intent, services, .. }: &Wo
         let is_healthy = |host: &usize| {
             let is_excluded = [&setup.lacking, &setup.avoided, &setup.banned].iter().any(|it| it.contains(host));
             let is_broken = UNITS[unit].members.iter().any(|it| services.broken.contains_key(&(*it, *host)));
+            let lacks_engine = setup.is_container && services.broken_engines.contains(host);
             up[*host]
-                && !(setup.is_container && services.broken_engines.contains(host))
+                && !lacks_engine
                 && !is_broken
                 && !is_excluded
                 && intent.modes[*host].is_none()

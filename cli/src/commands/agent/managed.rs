@@ -1,4 +1,4 @@
-//! Keeps `paceline agent test` away from the services of a cluster. Here it would start a second copy, and stop it again.
+//! Keeps `paceline agent test` away from the services of a cluster. It would start a second copy, and stop it again.
 
 use crate::commands::Context;
 use client::{Failure, OwnCluster};

@@ -28,8 +28,8 @@ fn run(program: &str, words: &[&str]) -> Result<String, Failure> {
 }
 
 /// Adapts a converted cluster file for the time in which only some hosts have replaced Pacemaker. Services are
-/// unmanaged, so the other hosts are not fenced. They get their votes when they join. Nodes without an address get those
-/// that Corosync uses.
+/// unmanaged, so the other hosts are not fenced. They get their votes when they join. Nodes without an address get
+/// those that Corosync uses.
 pub(super) fn adapt_file(text: &str, own: &NodeId) -> Result<String, Failure> {
     adapt(text, own, &read_addresses(&run("corosync-cmapctl", &[])?))
 }

@@ -198,7 +198,7 @@ impl Definitions {
         service(self, resource) == service(other, name)
     }
 
-    /// Returns `true` if the probe of a resource has the same agent, parameters and timeout as that of `name` in `other`.
+    /// Returns `true` if the probe of a resource has the agent, parameters and timeout of that of `name` in `other`.
     #[must_use]
     pub fn has_same_probe(&self, resource: &ResourceId, other: &Definitions, name: &ResourceId) -> bool {
         let timeouts = |file: &Definitions, resource: &ResourceId| {

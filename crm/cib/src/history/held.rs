@@ -1,5 +1,5 @@
-//! Services of a node in maintenance mode. An operator may stop them, reboot the host, and start them again. So they are
-//! [unmanaged on all nodes](config::Overrides::held) until that mode ends, also while they are stopped.
+//! Services of a node in maintenance mode. An operator may stop them, reboot the host, and start them again. So they
+//! are [unmanaged on all nodes](config::Overrides::held) until that mode ends, also while they are stopped.
 
 use crate::{Activity, ChangeNews, Cib, History, ViewContext};
 use config::{NodeId, OperationName, ResourceId};

@@ -361,9 +361,10 @@ fn nothing_starts_on_a_virtual_machine_that_joins_with_a_watchdog() {
 }
 
 #[test]
-fn disabled_startup_fencing_is_a_risk() {
+fn disabled_startup_fencing_is_a_risk_and_ends_with_maintenance_mode() {
     let mut cluster = Cluster::started(THREE, "[properties]\nmaintenance-mode = true\nstartup-fencing = false\n");
     assert!(shown(&mut cluster, "alpha", ProblemKind::Fencing).concat().contains("`startup-fencing` is off"));
+    assert_eq!(cluster.summary("alpha").overrides[0].undo, "paceline property unset maintenance-mode startup-fencing");
 }
 
 #[test]

@@ -15,6 +15,7 @@ use resource_agents::{
     Exit, Invocation, InvocationResult, Outcome, ServiceAction, ServiceTask, StartError, reason_of, redact_env,
 };
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -207,7 +208,11 @@ impl SharedState {
             let args =
                 vec!["stop".to_owned(), "-t".to_owned(), time_limit.to_string(), self.container_name(&task.resource)];
             // The result does not matter: the container is removed below, and the end of its main process is checked.
-            self.run_engine(container, &BTreeMap::new(), args, grace + task.timeout / 4).await;
+            let no_env = BTreeMap::new();
+            tokio::select! {
+                _ = self.run_engine(container, &no_env, args, grace + task.timeout / 4) => {}
+                never = kill_if_deaf(main.filter(|_| !extra_time.is_zero()), task.timeout / 2) => match never {},
+            }
         }
         if let Err(verdict) = self.remove_container(task, container, removal_grace).await {
             // The check that follows a failed stop uses this record.
@@ -422,4 +427,12 @@ pub fn lacks_image(finished: &InvocationResult) -> bool {
 fn is_absent(finished: &InvocationResult) -> bool {
     let words = finished.stderr.to_lowercase();
     finished.exit != Exit::Code(0) && ABSENT_MESSAGES.iter().any(|absent| words.contains(absent))
+}
+
+/// Kills the main process of a container if it has no handler for SIGTERM after this time. Node.js removes its handler
+/// and sends the signal again, which process 1 ignores.
+async fn kill_if_deaf(main: Option<ProcessIdentity>, after: Duration) -> Infallible {
+    sleep(after).await;
+    main.into_iter().filter(|it| it.is_alive() && !it.handles_sigterm()).for_each(|it| it.signal(Signal::SIGKILL));
+    std::future::pending().await
 }

@@ -75,7 +75,9 @@ impl ProcessIdentity {
         let masks = status.lines().filter_map(|it| it.strip_prefix("SigCgt:\t").or(it.strip_prefix("SigBlk:\t")));
         let has_sigterm =
             |mask| u64::from_str_radix(mask, 16).is_ok_and(|it| it >> (Signal::SIGTERM as u32 - 1) & 1 == 1);
-        !status.contains("\nState:\tT") && masks.into_iter().any(has_sigterm)
+        // An init process such as tini waits in `sigtimedwait`, which unblocks its signals for that time.
+        !status.contains("\nState:\tT")
+            && (masks.into_iter().any(has_sigterm) || self.read("wchan").contains("sigtimedwait"))
     }
 
     /// Returns `true` if the file of the program has this name. Unlike the name of a process, the kernel sets it.

@@ -44,6 +44,11 @@ pub(super) async fn with_triggered(unit: &str) -> Option<Vec<String>> {
     Some([unit].into_iter().chain(triggered.split_whitespace()).map(str::to_owned).collect())
 }
 
+/// Returns `true` if systemd never ends the stop of a unit.
+pub(super) async fn lacks_stop_timeout(unit: &str) -> bool {
+    run(&["show", "--property=TimeoutStopUSec", "--value", "--", unit]).await.is_some_and(|it| it.trim() == "infinity")
+}
+
 /// Kills all processes of a unit.
 pub(super) async fn kill(unit: &str) {
     run(&["kill", "--signal=SIGKILL", "--", unit]).await;

@@ -14,6 +14,7 @@ use futures_util::StreamExt;
 use resource_agents::{Outcome, ServiceAction, UnitGuards, UnitState};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
+use std::convert::Infallible;
 use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -138,6 +139,16 @@ impl Units {
             _ => {}
         }
         verdict
+    }
+
+    /// Kills the processes of a unit after this time, if it has no stop timeout of its own. Redis has none, and refuses
+    /// to end while its disk is full.
+    pub(super) async fn limit_stop(&self, unit: &str, limit: Duration) -> Infallible {
+        sleep(limit).await;
+        if systemctl::lacks_stop_timeout(&real_unit_name(unit)).await {
+            self.kill(unit).await;
+        }
+        std::future::pending().await
     }
 
     /// Kills all processes of a unit, and those of the service of a socket or timer.

@@ -32,6 +32,9 @@ pub(super) const ALIASES: &str = "paceline-aliases";
 /// Modification times of [`DIRECTORIES`].
 type DirectoryTimes = [Option<SystemTime>; DIRECTORIES.len()];
 
+/// Aliases, each with the unit file that lists it.
+type AliasOwners = Vec<(String, PathBuf)>;
+
 /// Returns the real name of a unit, or `name` if this host has no such unit.
 #[must_use]
 pub fn real_unit_name(name: &str) -> String {
@@ -43,7 +46,8 @@ fn known_unit_name(name: &str) -> Option<String> {
     let stored = || PLACES.iter().find_map(|place| fs::read_to_string(Path::new(place).join(ALIASES).join(name)).ok());
     let Some(file) = unit_file(name) else { return stored() };
     // A link to a file that is no unit by itself is not an alias.
-    let real = Some(name_in(&file, name)).filter(|real| unit_file(real).as_ref() == Some(&file));
+    let is_installed = DIRECTORIES.iter().any(|it| file.parent() == Some(Path::new(it)));
+    let real = Some(name_in(&file, name)).filter(|real| is_installed || unit_file(real).as_ref() == Some(&file));
     file.starts_with(INIT_SCRIPTS).then(stored).flatten().or(real).or_else(|| Some(name.to_owned()))
 }
 
@@ -62,7 +66,7 @@ pub(super) fn unit_file(name: &str) -> Option<PathBuf> {
 /// Returns the only unit that would get this alias from `systemctl enable`.
 fn find_owner(alias: &str) -> Option<String> {
     // Read again only after a change of a directory, because a host may lack many units of the cluster file.
-    static LISTED: Mutex<Option<(DirectoryTimes, Vec<(String, PathBuf)>)>> = Mutex::new(None);
+    static LISTED: Mutex<Option<(DirectoryTimes, AliasOwners)>> = Mutex::new(None);
     let times = DIRECTORIES.map(|it| fs::metadata(it).and_then(|it| it.modified()).ok());
     let mut listed = lock(&LISTED);
     listed.take_if(|(old, _)| *old != times);

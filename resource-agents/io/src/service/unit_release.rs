@@ -67,8 +67,11 @@ pub(super) fn release_units(
 }
 
 fn disable(unit: &str) -> io::Result<()> {
-    // This fails for a unit that is not installed, and skips a masked one. Their links count as "enabled again".
-    let _ = systemctl(&["disable", "--no-reload", "--", unit]);
+    // `systemctl disable` would uninstall a unit whose file is only linked.
+    if !Path::new(PLACES[0]).join(unit).is_symlink() {
+        // This fails for a unit that is not installed. Its links count as "enabled again".
+        let _ = systemctl(&["disable", "--no-reload", "--", unit]);
+    }
     let links = entries(PLACES[0]).filter(|it| it.extension().is_some()).map(|it| it.join(unit));
     links.filter(|it| it.is_symlink()).try_for_each(fs::remove_file)
 }

@@ -15,9 +15,8 @@ fn taken(name: &str) -> (String, Config, String) {
     let (_, cib) = CIBS.iter().find(|(known, _)| *known == name).expect("one of them");
     let written = import::convert_cib(cib, name).expect("a CIB");
     // `iscsi-zfs` has a lock-out as its only fence. Its administrator must accept that.
-    let accepted =
-        written.text.replace("agent = \"fence_mpath\"\n", "agent = \"fence_mpath\"\naccept-lock-out-only = true\n");
-    let parsed = config::parse(&accepted);
+    let agent = "agent = \"fence_mpath\"\n";
+    let parsed = config::parse(&written.text.replace(agent, &format!("{agent}accept-lock-out-only = true\n")));
     let errors: Vec<_> = parsed.problems.iter().filter(|problem| problem.severity == Severity::Error).collect();
     let config = parsed.config.unwrap_or_else(|| panic!("{name}: {errors:?}\n{}", written.text));
     (written.text, config, written.left_out.join("\n"))
@@ -283,11 +282,11 @@ fn a_simulation_names_the_settings_that_it_leaves_out() {
 }
 
 #[test]
-fn the_keys_of_fence_mpath_stay_those_of_corosync() {
+fn the_keys_of_fence_scsi_stay_those_of_corosync() {
     let keys = |option: &str| {
         let cib = format!(
             "<cib><configuration><nodes><node id='7' uname='alpha'/><node id='2' uname='beta'/></nodes><resources>\
-             <primitive id='disk' class=\"stonith\" type='fence_mpath'><instance_attributes id='p'>\
+             <primitive id='disk' class=\"stonith\" type='fence_scsi'><instance_attributes id='p'>\
              <nvpair id='d' name='devices' value='/dev/sdb'/>{option}</instance_attributes></primitive>\
              </resources></configuration></cib>"
         );

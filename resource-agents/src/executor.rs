@@ -533,7 +533,7 @@ impl Executor {
             queued: order.and_then(|it| self.queued.remove(&it)).unwrap_or_default(),
             log,
         };
-        self.search.record(operation, outcome);
+        self.search.record(operation, if is_unproven { Outcome::NotRunning } else { outcome });
         self.answered.remember(order, Some(report.clone()));
         out.push(Output::Report(report));
     }

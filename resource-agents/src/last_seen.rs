@@ -49,7 +49,8 @@ impl LastSeen {
         if *self >= LastSeen::Running {
             report.outcome = report.strict_outcome();
         }
-        self.record_outcome(report.name, report.outcome, report.expect.is_running() && report.interval.is_some());
+        let should_run = report.is_unproven || report.expect.is_running() && report.interval.is_some();
+        self.record_outcome(report.name, report.outcome, should_run);
         let is_doubted = match report.outcome {
             Outcome::NotRunning | Outcome::NotInstalled => self.needs_stop(),
             outcome => outcome.is_agent_error() && report.is_probe() && *self >= LastSeen::Running,

@@ -29,13 +29,14 @@ pub(crate) fn web() -> ResourceId {
 pub(crate) fn cib() -> Cib {
     let text = "[cluster]\nname = \"test\"\n[nodes.alpha]\naddresses = [\"10.0.0.1\"]\n[nodes.beta]\n\
                 addresses = [\"10.0.0.2\"]\n[fencing.pdu]\nagent = \"fence_pdu\"\nnodes = [\"alpha\", \"beta\"]\n\
+                accept-lock-out-only = true\n\
                 [resources.web]\nagent = \"command\"\nstart = \"up\"\nstop = \"down\"\ncheck = \"check\"\n\
                 failure-timeout = \"60s\"\n";
     cib_of(text.to_owned())
 }
 
 pub(crate) fn cib_of(text: String) -> Cib {
-    let mut cib = Cib::new(Durable { protocol: membership::VERSIONS.newest, ..Durable::first(text) }).unwrap();
+    let mut cib = Cib::new(Durable::first(text)).unwrap();
     begin(&mut cib, &[("alpha", 1), ("beta", 2)]);
     cib
 }

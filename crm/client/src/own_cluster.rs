@@ -3,7 +3,7 @@
 use crate::find::{DEFAULT_SOCKET, LOCAL_FILE, SOCKET_VARIABLE};
 use crate::sandbox::{Layout, path_variable};
 use crate::{Client, Failure, NOT_RUNNING};
-use config::{Config, ResourceId};
+use config::{AgentRef, Config, ResourceId, Service};
 use std::path::Path;
 
 /// Cluster of this host.
@@ -44,10 +44,31 @@ impl OwnCluster {
         let is_same = |other: &ResourceId| {
             other == name
                 || own.resources[other].is_like(&file.resources[name])
+                || runs_alike(&own.resources[other], &file.resources[name])
                 || own.claims(other).iter().any(|it| claims.iter().any(|claim| claim.object == it.object))
         };
         own.cluster.name == file.cluster.name || own.resources.keys().any(is_same)
     }
+}
+
+/// Returns `true` if two resources differ only in the directories of their command lines, or one has a unit whose name
+/// begins a word of the other, as `redis` does in `/usr/bin/redis-server`.
+fn runs_alike(one: &AgentRef, other: &AgentRef) -> bool {
+    fn words(agent: &AgentRef) -> Vec<&str> {
+        let line = match agent {
+            AgentRef::Command(lines) => &lines.start,
+            AgentRef::Service(Service::Program(it)) => &it.run,
+            AgentRef::Service(Service::Unit(name)) | AgentRef::Ocf { kind: name, .. } => name,
+            _ => "",
+        };
+        line.split_whitespace().filter_map(|word| word.rsplit('/').next()).collect()
+    }
+    let mentions = |unit: &AgentRef, user: &AgentRef| {
+        let AgentRef::Service(Service::Unit(unit)) = unit else { return false };
+        let stem = unit.split(['.', '@', '-']).next().unwrap_or(unit);
+        words(user).iter().any(|word| word.starts_with(stem))
+    };
+    !words(one).is_empty() && words(one) == words(other) || mentions(one, other) || mentions(other, one)
 }
 
 impl Layout {
@@ -63,5 +84,29 @@ impl Layout {
             Err(Failure::refused(text)
                 .hint("to try a failure or a change without starting anything: paceline simulate"))
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::OwnCluster;
+    use config::{Config, ResourceId};
+
+    fn file(name: &str, resource: &str) -> Config {
+        let text = format!("cluster.name = '{name}'\nnodes.a.addresses = ['10.0.0.1']\n[resources.{name}]\n{resource}");
+        config::parse_stored(&text).config.expect("a valid file")
+    }
+
+    #[test]
+    fn a_service_is_known_under_another_spelling() {
+        for (real, tried, is_same) in [
+            ("agent = 'systemd:redis'", "run = '/usr/bin/redis-server /etc/redis/redis.conf'", true),
+            ("run = '/usr/bin/python3 -m http.server 8001'", "run = 'python3 -m http.server 8001'", true),
+            ("run = '/usr/bin/python3 -m http.server 8001'", "run = 'python3 -m http.server 8002'", false),
+            ("agent = 'systemd:redis'", "run = 'sleep 100'", false),
+        ] {
+            let cluster = OwnCluster::Known(Box::new(file("real", real)));
+            assert_eq!(cluster.may_have(&file("tried", tried), &ResourceId::new("tried").unwrap()), is_same, "{tried}");
+        }
     }
 }

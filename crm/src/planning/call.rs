@@ -136,8 +136,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
         let is_managed = self.facts[at].managed && !self.facts[place].maintenance;
-        if name == OperationName::Stop || operation.is_probe() && is_managed && self.situation.cib.has_one_copy_rules()
-        {
+        if name == OperationName::Stop || operation.is_probe() && self.situation.cib.has_one_copy_rules() {
             operation.last_seen = history.map(|it| it.last_seen).unwrap_or_default();
         }
         if name == OperationName::Stop && is_managed {

@@ -115,8 +115,9 @@ fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Result<ControlRes
     for name in unmanaged_at(cib, situation.wall_ms).iter().filter(|name| cib.is_stopping(name)) {
         let nodes = cib.status.nodes.active_nodes(name);
         if !nodes.is_empty() {
-            let nodes = join_names(&nodes);
-            differences.push(format!("{name} is unmanaged: it keeps running on {nodes}, outside the cluster"));
+            let is_held = nodes.iter().any(|node| cib.cluster().has_own_maintenance(node));
+            let end = if is_held { " until the maintenance mode ends" } else { ", outside the cluster" };
+            differences.push(format!("{name} is unmanaged: it keeps running on {}{end}", join_names(&nodes)));
         }
     }
     for name in now.config.new_in(config).iter().filter(|it| now.may_run_unseen(it)) {

@@ -264,6 +264,9 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
             let by_hand = match Wait::describe_confirmation(cib, id) {
                 Some(doubt) => format!("; {doubt}"),
                 None if cib.cluster().is_managed(node, id) => String::new(),
+                None if cib.cluster().has_own_maintenance(node) => {
+                    "; it stops when the maintenance mode ends".to_owned()
+                }
                 None => "; it is unmanaged, so stop it manually".to_owned(),
             };
             let runs = if history.activity() == Activity::Active { "still runs" } else { "may still run" };

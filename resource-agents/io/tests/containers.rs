@@ -265,7 +265,10 @@ async fn a_broken_engine_only_rules_out_an_idle_node(world: &World) {
         (ServiceAction::Stop, Outcome::Ok),
     ] {
         let (outcome, why) = broken.ask(&service, action).await;
-        assert!(outcome == expected && why.starts_with(world.engine.as_str()), "{action:?}: {outcome}, {why}");
+        assert!(
+            outcome == expected && (outcome == Outcome::Ok || why.starts_with(world.engine.as_str())),
+            "{action:?}: {outcome}, {why}"
+        );
     }
     // A start that was interrupted leaves this record, and perhaps a container.
     fs::write(world.scratch.0.join("services/worker"), "").unwrap();

@@ -1,5 +1,4 @@
-//! Looks for services that run here although the cluster knows them as stopped: second copies, and unmanaged services
-//! that an operator has started.
+//! Looks for second copies, and for unmanaged services that an operator has started or stopped.
 //!
 //! The search repeats the last probe of one service after the other, at a rate that has a fixed limit. It decides
 //! nothing, and an error counts for nothing: it only requests a probe, which the cluster then orders.
@@ -72,13 +71,14 @@ impl Search {
         };
     }
 
-    /// Returns `true` if a service is stopped, and a check can find anything. Only the cluster starts a program, and a
-    /// stop removes a container.
+    /// Returns `true` if a service is stopped or unmanaged, and a check can find anything. Only the cluster starts a
+    /// program, and a stop removes a container.
     fn is_searched(&self, id: &ResourceId) -> bool {
         let outcome = self.outcomes.get(id).copied().unwrap_or(Outcome::NotRunning);
         let probe = self.probes.get(id).and_then(Option::as_ref);
         match probe.map(|it| &it.agent) {
             _ if !self.services.all.contains(id.base_name()) || probe.is_some_and(may_disturb) => false,
+            _ if outcome.is_running() => self.services.unmanaged.contains(id.base_name()),
             _ if outcome != Outcome::NotRunning => outcome.is_agent_error(),
             Some(AgentRef::Service(Service::Program(_))) => false,
             Some(AgentRef::Service(Service::Container(_))) => self.services.unmanaged.contains(id.base_name()),
@@ -139,15 +139,17 @@ impl Executor {
         self.search.due.filter(|_| self.running.len() < self.slots() && !is_searching())
     }
 
-    /// Requests a probe if a check has found its service running, or the engine of a container working again.
+    /// Requests a probe if a check has found its service started or stopped, or a container engine working again.
     pub(super) fn finish_search(&self, probe: &Operation, outcome: Outcome, out: &mut Vec<Output>) {
         let is_container = matches!(probe.agent, AgentRef::Service(Service::Container(_)));
-        let lacked_engine = self.search.outcomes.get(&probe.resource).is_some_and(|it| it.is_agent_error());
+        let last = self.search.outcomes.get(&probe.resource).copied().unwrap_or(Outcome::NotRunning);
         let why = match outcome {
+            Outcome::NotRunning if last.is_running() => "it has ended, but the cluster has not stopped it",
+            _ if last.is_running() => return,
             _ if outcome.is_running() || outcome == Outcome::FailedPromoted => {
                 "it runs, but the cluster has not started it"
             }
-            Outcome::NotRunning if is_container && lacked_engine => "the node can run it now",
+            Outcome::NotRunning if is_container && last.is_agent_error() => "the node can run it now",
             _ => return,
         };
         out.push(request_probe(probe.resource.clone(), outcome, why));

@@ -241,7 +241,9 @@ pub fn running_services_are_monitored(
         let Some((unit, service)) = period.intent.service(&it.place.service) else { continue };
         let (id, node) = (&it.place.service, &it.place.node);
         let monitors = calls.iter().filter(|call| call.action == Action::Monitor && call.place == it.place);
-        let monitors: Vec<&Call> = monitors.collect();
+        // The search probes a service in maintenance mode, to show whether it still runs.
+        let is_search = |call: &&Call| call.interval_ms == Some(0) && in_maintenance(period, service, node);
+        let monitors: Vec<&Call> = monitors.filter(|call| !is_search(call)).collect();
         let role = if it.promoted { Role::Promoted } else { Role::Started };
         let intervals =
             if in_maintenance(period, service, node) { Vec::new() } else { service.monitor_intervals(unit, role) };

@@ -16,7 +16,7 @@ all = ["web"]
 
 /// Prints everything that a dry run must not change.
 const STATE: &str = "paceline wait; paceline config log; paceline node attribute; paceline fencing history
-paceline sandbox status --json; paceline cluster keys show; paceline status --json | grep -A3 '\"reboots\\|\"view'
+paceline sandbox status --json; paceline cluster keys show | sed 's,[0-9]* days,,'; paceline status --json | grep -A3 '\"reboots\\|\"view'
 ls; cat disk ca/* $PACELINE_SANDBOX/*/keys/node* $PACELINE_SANDBOX/*/run/web.pid | cksum";
 
 /// Runs a test with `web` on gamma.

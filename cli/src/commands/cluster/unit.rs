@@ -268,6 +268,11 @@ pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), 
     expect_node(&args.directory)?;
     let subject = Subject::of_host(&args.directory);
     let (host, cluster) = (&subject.host, subject.cluster.as_ref().map(|name| format!(" {name}")).unwrap_or_default());
+    if let Ok(status) = context.connect().and_then(|mut client| client.request_status()) {
+        for left in status.resources.iter().filter(|it| !it.managed && it.nodes.contains(&status.node)) {
+            context.output.note(&format!("{} is unmanaged, so it keeps running on this host", left.name));
+        }
+    }
     if args.how.dry_run {
         expect_unit()?;
         let directory = args.directory.display();

@@ -49,7 +49,7 @@ impl Cluster<'_> {
     }
 
     /// Returns `true` if a command or the table of the node has set its maintenance mode.
-    pub(crate) fn has_own_maintenance(self, node: &NodeId) -> bool {
+    pub fn has_own_maintenance(self, node: &NodeId) -> bool {
         match self.overrides.nodes.get(node) {
             Some(mode) => *mode == config::NodeMode::Maintenance,
             None => self.config.nodes.get(node).is_some_and(|node| node.maintenance),

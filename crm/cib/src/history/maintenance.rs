@@ -215,6 +215,22 @@ impl Cib {
         }
     }
 
+    /// Takes a probe whose `check` has failed as "not running", if people may have stopped the service. It still needs
+    /// a stop when the cluster manages it again, unless they have moved it to another node.
+    pub(super) fn excuse_unproven(&self, node: &NodeId, report: ActionReport) -> ActionReport {
+        if !report.is_unproven || !report.is_probe() {
+            return report;
+        }
+        let id = &report.resource;
+        let running = self.select_instances(id, |it| it.activity() == Activity::Active);
+        let was_moved =
+            !self.definitions.may_run_everywhere(id) && running.iter().any(|it| it.0 != *node && it.1 == *id);
+        if !was_moved && !self.cluster().is_unmanaged(node, id) {
+            return report;
+        }
+        ActionReport { outcome: NotRunning, is_unproven: !was_moved, reason: None, log: Vec::new(), ..report }
+    }
+
     /// Updates the marks of a resource after its history has got this result.
     pub(super) fn update_marks(&mut self, node: &NodeId, report: &ActionReport) {
         let id = &report.resource;

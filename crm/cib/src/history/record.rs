@@ -274,13 +274,17 @@ impl Cib {
         if report.order.is_some_and(is_manual_order) && is_failure(report) {
             return Some(self.record_manual_failure(node, report));
         }
+        let report = self.excuse_unproven(node, report.clone());
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
-        let report = &status.resources.get_or_default(&report.resource).doubt_result(report.clone());
+        let report = &status.resources.get_or_default(&report.resource).doubt_result(report);
         self.follow_move(node, report);
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);
         let is_outdated = pending.is_some_and(|it| it.is_outdated);
-        let excused = report.is_probe() && without_quorum || is_outdated && report.outcome == Outcome::NotRunning;
+        // People may have stopped the service. It gets a stop, but has not failed.
+        let may_be_work_by_hand = report.is_unproven && self.mark(&report.resource, node).is_some();
+        let excused = report.is_probe() && (without_quorum || may_be_work_by_hand)
+            || is_outdated && report.outcome == Outcome::NotRunning;
         let counts = is_failure(report) && !excused && !self.cluster().ignores_failure(&report.resource, report);
         let fatal = match report.name {
             OperationName::Start => self.config.properties.start_failure_is_fatal,
@@ -544,7 +548,9 @@ impl History {
     /// Makes the next probe use the definition of the last start, unless a probe or a stop has shown the end of the
     /// service. A monitor does not show it: people may have restarted the service just then.
     pub(super) fn keep_definition(&mut self) {
-        if self.last_seen >= LastSeen::Running && self.runs_since == 0 {
+        let is_probed = self.activity() == Activity::Inactive
+            && self.last_record().is_some_and(|it| it.report.is_probe() && it.report.is_unproven);
+        if self.last_seen >= LastSeen::Running && self.runs_since == 0 && !is_probed {
             self.runs_since = self.last_call();
         }
     }

@@ -1,7 +1,7 @@
-//! Findings of the search for services that run without an order. They make probes due, and only these count.
+//! Findings of the search for services that start or end without an order. They make probes due, and only these count.
 
 use crate::{Activity, ChangeNews, Cib, History};
-use config::NodeId;
+use config::{NodeId, ResourceId};
 use resource_agents::ActionReport;
 
 impl Cib {
@@ -15,13 +15,18 @@ impl Cib {
     /// resources that must stop before it. They are probed too.
     pub(crate) fn follow_search(&mut self, node: &NodeId, report: &ActionReport) -> Option<ChangeNews> {
         let resource = self.durable.service_names.resource_of(&report.resource);
-        let is_stopped = |it: &History| it.activity() == Activity::Inactive && it.pending.is_empty() && !it.has_sent();
+        let may_differ = |id: &ResourceId, it: &History| {
+            let is_monitored = || it.records.iter().any(|it| it.report.interval.is_some());
+            let has_ended = || !report.outcome.is_running() && self.cluster().is_unmanaged(node, id) && !is_monitored();
+            let is_doubted = it.activity() == Activity::Inactive || it.activity() == Activity::Active && has_ended();
+            is_doubted && it.pending.is_empty() && !it.has_sent()
+        };
         let status = self.status.nodes.get(node).filter(|it| !it.leaving)?;
         let related = status.resources.iter().filter(|(id, history)| {
             let is_related = report.outcome.is_running()
                 && self.definitions.components.connect(id.base_name(), resource.base_name());
             (id.base_name() == resource.base_name() || is_related)
-                && is_stopped(history)
+                && may_differ(id, history)
                 && self.config.resources.contains_key(id.base_name())
                 && self.cluster().expects_probe(id, node)
                 && !self.status.nodes.is_on_its_way(id)

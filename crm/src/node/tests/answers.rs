@@ -205,13 +205,14 @@ fn all_answers_say_that_nothing_is_monitored_in_maintenance_mode() {
     let mut cluster = Cluster::idle(THREE, &service("web"));
     cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance)));
     cluster.running.clear();
-    cluster.pass(Duration::from_secs(100));
+    // The search finds the end of the service only later.
+    cluster.pass(Duration::from_secs(10));
     assert!(cluster.summary("beta").problems[0].title.contains("not monitored"));
     let response = cluster.ask("beta", node_mode("alpha", None).into_dry_run());
     assert!(matches!(&response, ControlResponse::Preview(it) if it.unmonitored.contains("web")), "{response:?}");
     cluster.change("beta", node_mode("alpha", None));
     cluster.run();
-    assert!(cluster.events.iter().flat_map(|(_, it)| &it.services).any(|it| it.unnoticed_ms > 99_000));
+    assert!(cluster.events.iter().flat_map(|(_, it)| &it.services).any(|it| it.unnoticed_ms > 9_000));
 }
 
 #[test]

@@ -578,7 +578,7 @@ fn a_node_is_probed_before_it_leaves() {
         let (mut scenario, note) = Scenario::after(&moved);
         let is_left = scenario.runs_on(host);
         assert_eq!(note.starts_with("was left running"), is_left, "{note}");
-        assert_eq!(scenario.cluster.summary("beta").resources[0].nodes, [node(if is_left { host } else { "alpha" })]);
+        assert_eq!(scenario.cluster.summary("beta").resources[0].nodes, Vec::from_iter(is_left.then(|| node(host))));
         [Manage(true), Maintenance("alpha", false)].into_iter().for_each(|it| scenario.take(it));
         scenario.wait(20);
         assert_eq!((scenario.cluster.running.len(), scenario.cluster.fenced.len()), (1, usize::from(is_left)));

@@ -206,6 +206,21 @@ fn a_failed_check_does_not_replace_a_stop() {
 }
 
 #[test]
+fn a_check_that_fails_in_maintenance_mode_is_shown_and_needs_a_stop_afterwards() {
+    let mut cluster = Cluster::idle(THREE, &(service("delegated") + "prefer.gamma = 9\n"));
+    cluster.change("alpha", node_mode("gamma", Some(NodeMode::Maintenance)));
+    cluster.change_file("alpha", &(service("delegated") + "prefer.beta = 9\n"));
+    cluster.failing.insert("check delegated on gamma".to_owned());
+    cluster.pass(LONG);
+    let summary = cluster.summary("alpha");
+    assert!(summary.resources[0].nodes.is_empty() && summary.failures.is_empty(), "{}", cluster.last_events(30));
+    cluster.request("alpha", node_mode("gamma", None));
+    cluster.pass(LONG);
+    assert_eq!(cluster.running, [(node("beta"), "delegated".to_owned())].into(), "{}", cluster.last_events(30));
+    assert!(cluster.summary("alpha").failures.is_empty(), "{}", cluster.last_events(30));
+}
+
+#[test]
 fn a_planned_stop_may_exceed_its_timeout_and_the_status_shows_that() {
     let mut cluster = stack("gamma", "");
     cluster.hanging.insert("stop db".to_owned());

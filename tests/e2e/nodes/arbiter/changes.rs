@@ -16,8 +16,9 @@ pub fn replaced() -> Result<(), String> {
     let (old, new) = (Arbiter::new("old")?, Arbiter::new("new")?);
     with_nodes(&PAIR, &service("db", ""), |sandbox| {
         add(sandbox, &old)?;
+        // The last write of beta must end first.
         sandbox
-            .shell("beta", "rm box/beta/state/cib.json.new && mkdir box/beta/state/cib.json.new")?
+            .shell("beta", "sleep 1; rm box/beta/state/cib.json.new && mkdir box/beta/state/cib.json.new")?
             .expect_output(0, &[])?;
         add(sandbox, &new).err().ok_or("the change was acknowledged, although beta has not stored it")?;
         steps(sandbox, &["cut beta", "kill beta"])?;

@@ -312,7 +312,8 @@ mod tests {
     fn meta_attributes_are_those_that_the_scheduler_uses() {
         let text = "[cluster]\nname = \"c\"\n[nodes.alpha]\naddresses = [\"10.0.0.1\"]\n\
                     [resources.pg]\nagent = \"ocf:heartbeat:pgsqlms\"\ntemplate = \"db\"\n\
-                    [templates.db]\npriority = 7\n[clones.pgs]\nresource = \"pg\"\npromotable = true\nnotify = true\n";
+                    [templates.db]\npriority = 7\n[clones.pgs]\nresource = \"pg\"\npromotable = true\nnotify = true\n\
+                    accept-lost-writes = true\n";
         let parsed = config::parse(text);
         let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
         let situation = Situation::just_started(config.written, 0);

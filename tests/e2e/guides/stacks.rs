@@ -1,5 +1,5 @@
 //! Tests the stacks of `docs/stacks.md`, with the files and commands of their pages. A client writes all the time,
-//! while the steps of `scenario` disturb the cluster.
+//! while the steps of `scenario` disturb the cluster. The pages for PAF and for Redis with replication are test data.
 
 pub mod bench;
 mod calls;
@@ -27,6 +27,10 @@ const ADDRESSES: [&str; 7] =
 
 /// Name of the cluster files on the page.
 const STACK: &str = "stack.toml";
+
+/// Names and texts of the pages that are not in the book, because their agents can lose acknowledged writes.
+const TEST_PAGES: [(&str, &str); 2] =
+    [("paf.md", include_str!("stacks/paf.md")), ("redis.md", include_str!("stacks/redis.md"))];
 
 /// Runs all steps with paceline. No acknowledged write may be lost, and no healthy node may be fenced.
 pub fn test(stack: &'static Stack) -> Result<(), String> {
@@ -70,9 +74,11 @@ pub fn valid() -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the overview and the page of each stack.
+/// Returns the page of each stack, and the overview.
 fn pages() -> Result<Vec<book::Page>, String> {
-    Ok(book::pages()?.into_iter().filter(|page| page.path.starts_with("stacks")).collect())
+    let of_tests = TEST_PAGES.map(|(path, text)| book::Page { path: path.to_owned(), text: text.to_owned() });
+    let of_book = book::pages()?.into_iter().filter(|page| page.path.starts_with("stacks"));
+    Ok(of_tests.into_iter().chain(of_book).collect())
 }
 
 /// Returns a section of one of the pages, without its subsections, and with the address that the tests use.

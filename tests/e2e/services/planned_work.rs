@@ -38,6 +38,7 @@ params  = {{ bindir = "{POSTGRES}", pgdata = "/srv/pg", pghost = "/tmp" }}
 resource   = "pg"
 promotable = true
 notify     = true
+accept-lost-writes = true
 min-healthy-time = "5s"
 [resources.pg-ip]
 agent  = "address"

@@ -73,7 +73,7 @@ impl Instances {
         };
         format!(
             "[resources.pg]\nagent = \"ocf:heartbeat:pgsqlms\"\nparams = {{ bindir = \"{POSTGRES}\" }}\nsets = [{}]\n\
-             [clones.pgsql]\nresource = \"pg\"\npromotable = true\nnotify = true\n",
+             [clones.pgsql]\nresource = \"pg\"\npromotable = true\nnotify = true\naccept-lost-writes = true\n",
             NODES.map(set).join(", ")
         )
     }

@@ -122,6 +122,21 @@ fn every_example_is_valid_and_survives_the_loss_of_a_node() {
     }
 }
 
+#[test]
+fn a_dump_that_fails_keeps_the_last_one() {
+    let example = include_str!("../../examples/postgresql.toml");
+    let job = example.lines().find_map(|line| line.strip_prefix("run      = \"")?.strip_suffix('"')).unwrap();
+    assert!(include_str!("../../docs/jobs.md").contains(job));
+    let home = tempfile::tempdir().unwrap();
+    for (dump, succeeds, kept) in [("echo 1", true, "1\n"), ("(echo 2; false)", false, "1\n"), ("echo 3", true, "3\n")]
+    {
+        let line = job.replace("/var/backups", ".").replace("runuser -u postgres -- pg_dumpall", dump);
+        let status = Command::new("/bin/sh").args(["-c", &line]).current_dir(home.path()).status().unwrap();
+        assert_eq!(status.success(), succeeds, "{line}");
+        assert_eq!(std::fs::read_to_string(home.path().join("shop.sql")).unwrap(), kept, "{line}");
+    }
+}
+
 /// Returns the names and addresses that the examples of a page add to a cluster.
 fn definitions(page: &str) -> Vec<String> {
     let tables = ["[resources.", "[groups.", "[clones.", "[fencing.", "[alerts.", "[jobs."];

@@ -34,7 +34,7 @@ input=$(cat)
 case $input in
 *action=metadata*)
     echo '<resource-agent name="fence_apc"><parameters>'
-    for name in ip username password plug; do
+    for name in ip ssh ssh_options username password plug; do
         echo "<parameter name=\"$name\"><content type=\"string\"/></parameter>"
     done
     echo '</parameters><actions><action name="off"/><action name="on"/><action name="reboot"/><action name="status"/>'

@@ -34,7 +34,7 @@ const EQUIVALENTS: [(&str, &str); 11] = [
 ];
 
 /// Parameters of the power strip in `docs/install.md`.
-const STRIP: &str = "strip fence_apc ip=10.9.0.1 username=fence password=secret pcmk_host_map=";
+const STRIP: &str = "strip fence_apc ip=10.9.0.1 ssh=true ssh_options=-2 username=fence password=secret pcmk_host_map=";
 
 /// Prints the names of all resources without a parent, except for fence devices.
 const TOP_RESOURCES: &str = "xmllint --xpath '//resources/*[not(@class=\"stonith\")]/@id' cib.xml | cut -d '\"' -f 2";

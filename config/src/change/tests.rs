@@ -58,7 +58,7 @@ fn subjects_come_and_go() {
 
 #[test]
 fn secrets_stay_out_of_sight() {
-    let with = |secret: &str| EXAMPLE.replace("ip = \"10.9.0.9\"", &format!("password = \"{secret}\""));
+    let with = |secret: &str| EXAMPLE.replace("${secret:pdu}", secret);
     let sentences = diff(&config(&with("alt")), &config(&with("neu")));
     assert_eq!(sentences, ["fence device pdu: params.password changed"]);
     // The text before the password is the same in both and gets removed.

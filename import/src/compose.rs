@@ -1,45 +1,40 @@
 //! Converts a compose file to resources: a container for each service, in one group.
 
+mod files;
+mod passwords;
 mod service;
+mod syntax;
 mod variables;
 mod yaml;
 
-use config::{Engine, ResourceId, SecretSource, is_secret, secrets_in_line};
+use config::{Engine, ResourceId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 use toml_edit::{Array, DocumentMut, Item, Table, value};
 use variables::Variables;
-use yaml::{Node, Value};
+use yaml::{Node, Place, Value};
 
 type Result<T, E = ComposeError> = std::result::Result<T, E>;
 
 /// Error in a compose file, or in a file that it needs.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("line {line}{}: {what}", file.as_ref().map(|it| format!(" of {}", it.display())).unwrap_or_default())]
-pub struct ComposeError {
-    file: Option<PathBuf>,
-    line: usize,
-    what: String,
-}
-
-impl ComposeError {
-    fn at(line: usize, what: impl Into<String>) -> ComposeError {
-        ComposeError { file: None, line, what: what.into() }
-    }
-}
+#[error("{0}")]
+pub struct ComposeError(String);
 
 /// Surroundings of a compose file.
 pub struct ComposeInput<'a> {
-    /// Absolute path of its directory, at which relative paths begin.
+    /// Absolute path of the working directory.
     pub directory: &'a Path,
-    /// Name of the group; `None` for that of the project.
+    /// Path of the file from there.
+    pub file: &'a Path,
+    /// Name of the project and its group; `None` for the name that Compose gives it.
     pub name: Option<&'a str>,
     /// Engine that runs the containers.
     pub engine: Engine,
     /// Variables of the shell, which take precedence over `.env`.
     pub env: BTreeMap<String, String>,
-    /// Reads a file with variables.
+    /// Reads another file of the project.
     pub read: &'a dyn Fn(&Path) -> io::Result<String>,
 }
 
@@ -48,6 +43,8 @@ pub struct ComposeInput<'a> {
 pub struct ConvertedCompose {
     /// Tables to append to a cluster file.
     pub text: String,
+    /// Other compose files that were merged with the given one.
+    pub merged: Vec<PathBuf>,
     /// Settings without an equivalent, each with its line.
     pub left_out: Vec<String>,
     /// Work that remains for the operator.
@@ -57,6 +54,8 @@ pub struct ConvertedCompose {
 /// State of a conversion.
 struct Project<'a> {
     input: &'a ComposeInput<'a>,
+    /// Directory at which relative paths begin.
+    directory: PathBuf,
     name: String,
     variables: Variables,
     /// Top-level definitions, by their section and name.
@@ -67,54 +66,74 @@ struct Project<'a> {
     secrets: BTreeMap<String, String>,
     /// References to the secrets that replace passwords, by these.
     passwords: BTreeMap<String, String>,
+    /// Names of services, users, hosts and databases. A weak password can be equal to one.
+    names: BTreeSet<String>,
     /// Directories and volumes that need a place.
     data: BTreeSet<String>,
-    left_out: BTreeSet<(usize, String)>,
+    left_out: BTreeSet<(Place, String)>,
     to_do: Vec<String>,
 }
 
-/// Converts the text of a compose file.
+/// Converts the text of a compose file, together with the files that Compose merges with it.
 ///
 /// # Errors
 /// Fails for invalid YAML, values of a wrong type, and missing files or required variables.
 pub fn convert_compose(text: &str, input: &ComposeInput<'_>) -> Result<ConvertedCompose> {
-    let (mut root, mut variables) =
-        (Node::parse(text)?, Variables { values: input.env.clone(), ..Variables::default() });
-    read_variables(input, &input.directory.join(".env"), None, &mut variables)?;
-    let written = root.take("name");
-    let written =
-        written.text().ok().map(|it| variables.interpolate(&it).map_err(|why| written.error(why))).transpose()?;
-    let directory = input.directory.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
-    let directory = directory.replace(|it: char| !it.is_ascii_alphanumeric() && !"-_".contains(it), "");
-    let name = variables.values.entry("COMPOSE_PROJECT_NAME".to_owned()).or_insert(written.unwrap_or(directory));
-    let name = input.name.unwrap_or(name).to_owned();
+    let file = files::clean(&input.directory.join(input.file));
+    let (mut merged, mut variables) = files::find_files(&file, input)?;
+    let (directory, mut documents, mut notes) = (merged[0].parent().unwrap_or(&file).to_owned(), vec![], vec![]);
+    for path in &merged {
+        let whole = Place { file: (*path != file).then(|| path.as_path().into()), line: 0 };
+        let text = if *path == file { Ok(text.to_owned()) } else { (input.read)(path) };
+        documents.extend(Node::parse(
+            &text.map_err(|it| whole.error(it.to_string()))?,
+            whole.file.as_ref(),
+            &mut notes,
+        )?);
+    }
+    let mut name = directory.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    for written in documents.iter_mut().map(|it| it.take("name")).filter(|it| !it.is_null()) {
+        let text = variables.interpolate(&written.text()?).map_err(|why| written.error(why))?;
+        name = if text.is_empty() { name } else { text };
+    }
+    let name = name.to_lowercase().replace(|it: char| !it.is_ascii_alphanumeric() && !"-_".contains(it), "");
+    let name =
+        input.name.or(variables.get("COMPOSE_PROJECT_NAME")).unwrap_or(name.trim_start_matches(['-', '_'])).to_owned();
+    let mut root = Node::default();
     ResourceId::new(&name).map_err(|why| root.error(format!("{name:?} cannot name a group: {why}; add --name")))?;
-    root.fill_texts(&mut |text, line| variables.interpolate(text).map_err(|why| ComposeError::at(line, why)))?;
+    variables.values.insert("COMPOSE_PROJECT_NAME".to_owned(), name.clone());
+    for mut document in documents {
+        document.visit(&mut |node| match &mut node.value {
+            Value::Text(text) => variables.interpolate(text).map(|it| *text = it).map_err(|why| node.place.error(why)),
+            _ => Ok(()),
+        })?;
+        files::add_document(&mut root, document)?;
+    }
     let mut definitions = BTreeMap::new();
     for section in ["volumes", "secrets", "configs"] {
         definitions.extend(root.take(section).entries()?.into_iter().map(|(name, it)| ((section, name), it)));
     }
-    let (resources, secrets, passwords, data, left_out, to_do) = Default::default();
-    Project { input, name, variables, definitions, resources, secrets, passwords, data, left_out, to_do }.convert(root)
-}
-
-/// Reads a file with variables. It may be missing, unless a line requires it.
-fn read_variables(
-    input: &ComposeInput<'_>,
-    path: &Path,
-    required_by: Option<&Node>,
-    variables: &mut Variables,
-) -> Result<BTreeMap<String, String>> {
-    match ((input.read)(path), required_by) {
-        (Ok(text), _) => {
-            variables.read_file(&text).map_err(|(line, what)| ComposeError { file: Some(path.into()), line, what })
-        }
-        (Err(error), None) if error.kind() == io::ErrorKind::NotFound => Ok(BTreeMap::new()),
-        (Err(error), _) => Err(ComposeError::at(
-            required_by.map_or(1, |it| it.line),
-            format!("cannot read {}: {error}", path.display()),
-        )),
-    }
+    let left_out = notes.into_iter().map(|(place, what)| (place, what.to_owned())).collect();
+    let others =
+        variables.get("COMPOSE_FILE").filter(|it| merged.len() == 1 && !file.ends_with(it.trim_start_matches("./")));
+    let to_do = Vec::from_iter(others.map(|it| format!("check that this is the right file: COMPOSE_FILE is {it}")));
+    let (resources, secrets, passwords, names, data) = Default::default();
+    let project = Project {
+        input,
+        directory,
+        name,
+        variables,
+        definitions,
+        resources,
+        secrets,
+        passwords,
+        names,
+        data,
+        left_out,
+        to_do,
+    };
+    merged.retain(|it| *it != file);
+    Ok(ConvertedCompose { merged, ..project.convert(root)? })
 }
 
 impl Project<'_> {
@@ -125,8 +144,10 @@ impl Project<'_> {
             return Err(services.error("expected `services`, with a mapping of their names"));
         }
         let (mut resources, mut members) = (Table::new(), Array::new());
-        for (service, node) in self.select_services(services.entries()?)? {
-            let (name, table) = (format!("{}-{service}", self.name), self.convert_service(&service, node)?);
+        let services = self.select_services(services.entries()?)?.into_iter();
+        // A service can repeat the password of a later one.
+        for draft in services.map(|(name, node)| self.read_service(&name, node)).collect::<Result<Vec<_>>>()? {
+            let (name, table) = (format!("{}-{}", self.name, draft.service), self.write_service(draft));
             members.extend((!table.contains_key("replicas")).then_some(&name));
             resources.insert(&name, Item::Table(table));
         }
@@ -145,6 +166,19 @@ impl Project<'_> {
             file["groups"] = Item::Table(groups);
         }
         root.take("version");
+        // `docker compose config` prints the network that each project has.
+        let mut networks = root.clone().take("networks");
+        let mut default = networks.take("default");
+        if default.take_text("name")? == Some(format!("{}_default", self.name))
+            && default.is_empty()
+            && networks.is_empty()
+        {
+            root.take("networks");
+        }
+        let text = format!("\n{file}");
+        for (_, reference) in self.passwords.iter().filter(|(password, _)| text.contains(*password)) {
+            self.to_do.push(format!("choose another password for {reference}: the result has the same word in clear"));
+        }
         self.leave_out_rest("the file", root);
         let data = self.data.iter().map(|it| {
             format!(
@@ -155,9 +189,10 @@ impl Project<'_> {
             self.variables.missing.iter().map(|it| format!("the variable {it} is not set, and counts as empty"));
         let secrets = self.secrets.iter().map(|(name, origin)| format!("store {origin}: paceline secret set {name}"));
         Ok(ConvertedCompose {
-            text: format!("\n{file}"),
+            text,
+            merged: Vec::new(),
             to_do: data.chain(secrets).chain(missing).chain(self.to_do).collect(),
-            left_out: self.left_out.into_iter().map(|(line, what)| format!("line {line}: {what}")).collect(),
+            left_out: self.left_out.into_iter().map(|(place, what)| format!("{place}: {what}")).collect(),
         })
     }
 
@@ -175,7 +210,9 @@ impl Project<'_> {
             let (profiles, resource) = (node.take("profiles").texts()?, format!("{}-{name}", self.name));
             ResourceId::new(&resource)
                 .map_err(|why| node.error(format!("{resource:?} cannot name a resource: {why}")))?;
-            if !profiles.is_empty() && !active.split(',').any(|it| it == "*" || profiles.iter().any(|own| own == it)) {
+            if !profiles.is_empty()
+                && !active.split(',').map(str::trim).any(|it| it == "*" || profiles.iter().any(|own| own == it))
+            {
                 self.leave_out(node, format!("the service {name}: COMPOSE_PROFILES has none of its profiles"));
             } else if tasks.contains(name) {
                 self.leave_out(
@@ -196,13 +233,13 @@ impl Project<'_> {
     }
 
     fn leave_out(&mut self, node: &Node, what: String) {
-        self.left_out.insert((node.line, what));
+        self.left_out.insert((node.place.clone(), what));
     }
 
     /// Lists the entries that remain in a mapping, except extensions.
     fn leave_out_rest(&mut self, owner: &str, node: Node) {
         let Value::Map(entries) = node.value else { return };
-        for (key, entry) in entries.into_iter().filter(|(key, _)| !key.starts_with("x-")) {
+        for (key, entry) in entries.into_iter().filter(|(key, it)| !key.starts_with("x-") && !it.is_empty()) {
             let why = if key == "networks" { ": the group has one network" } else { "" };
             self.leave_out(&entry, format!("`{key}` of {owner}{why}"));
         }
@@ -210,46 +247,8 @@ impl Project<'_> {
 
     /// Returns the absolute form of a path in the file.
     fn resolve_path(&self, path: &str) -> PathBuf {
-        let home = self.input.env.get("HOME").zip(path.strip_prefix('~')).map(|(home, rest)| format!("{home}{rest}"));
-        let mut resolved = PathBuf::new();
-        for part in self.input.directory.join(home.as_deref().unwrap_or(path)).components() {
-            if part == Component::ParentDir { _ = resolved.pop() } else { resolved.push(part) }
-        }
-        resolved
-    }
-
-    fn secret_name(&self, name: &str) -> String {
-        format!("{}-{}", self.name, name.to_lowercase().replace('_', "-"))
-    }
-
-    /// Returns the reference to a secret of the project, and tells the operator to store it.
-    fn refer_to_secret(&mut self, name: &str, origin: &str) -> String {
-        let name = self.secret_name(name);
-        let reference = format!("${{secret:{name}}}");
-        self.secrets.entry(name).or_insert(origin.to_owned());
-        reference
-    }
-
-    /// Replaces the password in the value of a variable by a secret. Equal passwords get the same one.
-    fn hide_password(&mut self, service: &str, name: &str, value: &str) -> String {
-        let is_setting =
-            value.len() < 4 || value.parse::<u32>().is_ok() || value.to_lowercase().parse::<bool>().is_ok();
-        let is_password = is_secret(name) || ["PASS", "PWD"].iter().any(|it| name.ends_with(it));
-        let whole = (is_password && !is_setting && !value.starts_with('/')).then_some(value);
-        let part = || secrets_in_line(value).into_iter().find(|it| !it.is_empty());
-        let Some(password) = whole.or_else(part).filter(|_| SecretSource::find_all(value).is_empty()) else {
-            return value.to_owned();
-        };
-        if !self.passwords.contains_key(password) {
-            let origin = format!("the {} of {name} in {service}", if whole.is_some() { "value" } else { "password" });
-            let is_taken = self.secrets.contains_key(&self.secret_name(name));
-            let reference =
-                self.refer_to_secret(&if is_taken { format!("{service}-{name}") } else { name.into() }, &origin);
-            self.passwords.insert(password.to_owned(), reference);
-        }
-        // The same word can also be the name of the user.
-        let at = password.as_ptr().addr() - value.as_ptr().addr();
-        format!("{}{}{}", &value[..at], self.passwords[password], &value[at + password.len()..])
+        let home = self.input.env.get("HOME").zip(path.strip_prefix('~')).map(|(home, rest)| format!("{home}/{rest}"));
+        files::clean(&self.directory.join(home.as_deref().unwrap_or(path)))
     }
 }
 

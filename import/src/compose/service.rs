@@ -1,8 +1,11 @@
 //! Converts one service of a compose file to the table of a container.
 
+use super::files::{clean, read_variables};
+use super::passwords::read_from_variables;
+use super::syntax::{read_device, read_duration, read_number, read_port, split_words, unique};
 use super::yaml::{Node, Value};
-use super::{Project, Result, dotted, read_variables, refuse_other_files};
-use config::{Engine, Mount, OPERATION_TIMEOUT, SecretSource, format_duration, parse_duration};
+use super::{Project, Result, dotted, refuse_other_files};
+use config::{Engine, Mount, OPERATION_TIMEOUT, SecretSource, format_duration};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use toml_edit::{Array, InlineTable, Table, value};
@@ -10,25 +13,31 @@ use toml_edit::{Array, InlineTable, Table, value};
 /// Keys with a value or a list, for which both engines have an option. Its name follows `=`, unless it is the key.
 const ENGINE_OPTIONS: &str = "user working_dir=workdir hostname shm_size mem_limit=memory mem_reservation=memory-reservation \
     memswap_limit=memory-swap cpus cpu_shares cpuset=cpuset-cpus pids_limit oom_score_adj stop_signal userns_mode=userns \
-    privileged read_only init tty stdin_open=interactive cap_add cap_drop devices=device dns dns_search dns_opt=dns-option \
-    tmpfs security_opt group_add";
+    cap_add cap_drop dns dns_search dns_opt=dns-option security_opt group_add";
 
-/// Keys with a mapping, with their options and the separator of a name and its value.
-const PAIR_OPTIONS: [(&str, &str, char); 4] = [
-    ("labels", "label", '='),
-    ("sysctls", "sysctl", '='),
-    ("ulimits", "ulimit", '='),
-    ("extra_hosts", "add-host", ':'),
-];
+/// Keys with a boolean, in the same form.
+const ENGINE_FLAGS: &str = "privileged read_only init tty stdin_open=interactive";
+
+/// Options of a volume that Compose passes on.
+const MOUNT_OPTIONS: [&str; 11] =
+    ["ro", "rw", "z", "Z", "nocopy", "shared", "slave", "private", "rshared", "rslave", "rprivate"];
+
+/// Default interval and timeout of a health check in docker.
+const CHECK_TIME: Duration = Duration::from_secs(30);
 
 /// Shortest timeout for a start. Compose has none, and a first start often prepares a database.
 const START_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Container that is being converted.
 #[derive(Default)]
-struct Draft {
-    service: String,
+pub(super) struct Draft {
+    pub(super) service: String,
+    /// Settings of the service as they were written.
+    written: Node,
     table: Table,
+    args: Vec<String>,
+    /// `test` of the health check.
+    check: Vec<String>,
     env: BTreeMap<String, String>,
     mounts: Vec<String>,
     options: Vec<String>,
@@ -59,21 +68,6 @@ pub(super) fn count_replicas(node: &Node) -> Result<u32> {
     read_number(&if own.is_null() { node.clone().take("scale") } else { own }, 1)
 }
 
-fn read_number(node: &Node, default: u32) -> Result<u32> {
-    if node.is_null() { Ok(default) } else { node.text()?.parse().map_err(|_| node.error("expected a whole number")) }
-}
-
-fn read_duration(node: Node, default: Duration) -> Result<Duration> {
-    let parse = |text: String| parse_duration(&text).map_err(|why| node.error(format!("cannot read {text:?}: {why}")));
-    if node.is_null() { Ok(default) } else { parse(node.text()?) }
-}
-
-/// Returns the words of a command. A text is split as by a shell.
-fn read_words(node: Node) -> Result<Vec<String>> {
-    let Value::Text(line) = &node.value else { return node.texts() };
-    shlex::split(line).ok_or_else(|| node.error("a quote is not closed"))
-}
-
 /// Adds the registry that docker assumes, because podman assumes none.
 fn qualify_image(image: &str) -> String {
     match image.split_once('/') {
@@ -84,9 +78,9 @@ fn qualify_image(image: &str) -> String {
 }
 
 impl Project<'_> {
-    pub(super) fn convert_service(&mut self, service: &str, mut node: Node) -> Result<Table> {
+    pub(super) fn read_service(&mut self, service: &str, mut node: Node) -> Result<Draft> {
         refuse_other_files(&mut node, "extends")?;
-        let mut it = Draft { service: service.to_owned(), ..Draft::default() };
+        let mut it = Draft { service: service.to_owned(), written: node.clone(), ..Draft::default() };
         let (image, build) = (node.take_text("image")?, node.take("build"));
         let built = (!build.is_null()).then(|| format!("localhost/{}-{service}", self.name));
         let image = image.as_deref().map(qualify_image).or(built);
@@ -100,33 +94,92 @@ impl Project<'_> {
         }
         let entry_point = node.take("entrypoint");
         let has_entry_point = !entry_point.is_null();
-        let mut args = read_words(entry_point)?.into_iter();
+        let mut args = self.read_words(service, entry_point)?.into_iter();
         it.options.extend(has_entry_point.then(|| format!("--entrypoint={}", args.next().unwrap_or_default())));
-        it.set_list("args", args.chain(read_words(node.take("command"))?).collect());
+        it.args = args.chain(self.read_words(service, node.take("command"))?).collect();
+        it.set_list("args", it.args.clone());
         self.read_replicas(&mut it, &mut node)?;
         self.read_network(&mut it, &mut node)?;
         self.read_environment(&mut it, &mut node)?;
-        node.take("volumes").items().into_iter().try_for_each(|volume| self.read_volume(&mut it, volume))?;
-        for section in ["secrets", "configs"] {
-            node.take(section).items().into_iter().try_for_each(|file| self.read_file(&mut it, section, file))?;
+        for section in ["volumes", "secrets", "configs"] {
+            let find_target = |item: &Node| match (item.clone().take_text("target"), section) {
+                (Ok(Some(target)), _) => clean(target.as_ref()),
+                (_, "volumes") => clean(Mount::parse(&item.text().unwrap_or_default()).target.as_ref()),
+                _ => {
+                    file_directory(section).join(item.clone().take("source").text().or(item.text()).unwrap_or_default())
+                }
+            };
+            for item in unique(node.take(section).items(), find_target) {
+                if section == "volumes" {
+                    self.read_volume(&mut it, item)
+                } else {
+                    self.read_file(&mut it, section, item)
+                }?;
+            }
         }
         self.read_lifecycle(&mut it, &mut node)?;
         read_engine_options(&mut it, &mut node)?;
         self.leave_out_rest(service, node);
+        self.names.insert(service.to_owned());
+        it.env.iter().for_each(|(name, text)| self.find_passwords(service, name, text));
+        Ok(it)
+    }
 
-        let (mounts, options) = (std::mem::take(&mut it.mounts), std::mem::take(&mut it.options));
-        let data = mounts.iter().map(|it| Mount::parse(it)).filter(|it| it.has_data());
-        self.data.extend(data.map(|it| it.source.unwrap_or(it.target).to_owned()));
-        it.set_list("mounts", mounts);
-        it.set_list("engine-options", options);
-        it.table["operations"] = value(it.operations);
-        let env = Vec::from_iter(it.env.iter().map(|(name, text)| (name, self.hide_password(service, name, text))));
-        let args = it.table.get("args").map(ToString::to_string).unwrap_or_default();
-        if self.passwords.keys().map(String::as_str).chain(["pass"]).any(|it| args.contains(it)) {
+    /// Returns the table of a container, without the passwords that have become secrets.
+    pub(super) fn write_service(&mut self, mut it: Draft) -> Table {
+        let service = it.service.clone();
+        let mut env =
+            BTreeMap::from_iter(it.env.iter().map(|(name, text)| (name.clone(), self.hide_in_variable(name, text))));
+        let (args, options, check) = (self.hide(&it.args), self.hide(&it.options), self.hide(&it.check));
+        if args != it.args || options != it.options {
+            let (place, step) =
+                (it.written.take(if args == it.args { "labels" } else { "command" }), "pass it in `env` or in a file");
+            self.leave_out(
+                &place,
+                format!("a password in the command line of {service}: `apply` refuses its secret there; {step}"),
+            );
+        } else if args.concat().contains("pass") {
             self.to_do.push(format!("`args` of {service} may have a password, which all users of a node can read"));
         }
+        if check != it.check {
+            let place = it.written.take("healthcheck").take("test");
+            self.leave_out(
+                &place,
+                format!("the password in the health check of {service}: /bin/sh reads it from `env`"),
+            );
+        }
+        match check.split_first() {
+            None => {}
+            Some((kind, [line])) if kind == "CMD-SHELL" => {
+                it.table["check"] = value(read_from_variables(line, &mut env))
+            }
+            Some((_, words)) if check == it.check => {
+                it.table["check"] = value(serde_json::Value::from(words).to_string())
+            }
+            Some((_, words)) => {
+                let line = Vec::from_iter(words.iter().map(|it| format!("'{}'", it.replace('\'', "'\\''")))).join(" ");
+                it.table["check"] = value(read_from_variables(&line, &mut env));
+            }
+        }
+        let mounts = std::mem::take(&mut it.mounts);
+        let data = mounts.iter().map(|it| Mount::parse(it)).filter(|it| it.has_data());
+        self.data.extend(data.map(|it| it.source.unwrap_or(it.target).to_owned()));
+        it.set_list("args", args);
+        it.set_list("mounts", mounts);
+        it.set_list("engine-options", unique(options, String::clone));
+        it.table["operations"] = value(it.operations);
         it.table["env"] = dotted(env);
-        Ok(it.table)
+        it.table
+    }
+
+    /// Returns the words of a command.
+    fn read_words(&mut self, service: &str, node: Node) -> Result<Vec<String>> {
+        let Value::Text(line) = &node.value else { return node.texts() };
+        let (words, end) = split_words(line).map_err(|why| node.error(why))?;
+        if let Some(end) = end {
+            self.leave_out(&node, format!("the command of {service} from `{end}` on, which Compose ignores too"));
+        }
+        Ok(words)
     }
 
     fn read_replicas(&mut self, it: &mut Draft, node: &mut Node) -> Result<()> {
@@ -152,36 +205,30 @@ impl Project<'_> {
     fn read_network(&mut self, it: &mut Draft, node: &mut Node) -> Result<()> {
         let mut ports = Vec::new();
         for mut port in node.take("ports").items() {
-            let Some(target) = port.take_text("target")? else {
-                ports.push(port.text()?.trim_start_matches(':').to_owned());
-                continue;
-            };
-            let outer = port.take_text("published")?;
-            let outer = match port.take_text("host_ip")? {
-                Some(ip) if ip.contains(':') => Some(format!("[{ip}]:{}", outer.unwrap_or_default())),
-                Some(ip) => Some(format!("{ip}:{}", outer.unwrap_or_default())),
-                None => outer,
-            };
-            let protocol = port.take_text("protocol")?.map(|it| format!("/{it}")).unwrap_or_default();
-            ports.push(format!("{}{target}{protocol}", outer.map(|it| it + ":").unwrap_or_default()));
+            let (text, is_range_for_one) = read_port(&mut port)?;
+            if is_range_for_one && self.input.engine == Engine::Podman {
+                self.to_do.push(format!("choose one port of the node for {text}: podman refuses a range there"));
+            }
+            ports.push(text);
             self.leave_out_rest(&format!("a port of {}", it.service), port);
         }
-        it.set_list("ports", ports);
+        it.set_list("ports", unique(ports, |it| it.trim_start_matches("0.0.0.0:").trim_start_matches(':').to_owned()));
         let mut aliases = Vec::from_iter([it.service.clone()].into_iter().chain(node.take_text("container_name")?));
         for (name, mut network) in node.take("networks").entries()? {
             aliases.extend(network.take("aliases").texts()?);
             self.leave_out_rest(&format!("{} in the network {name}", it.service), network);
         }
-        aliases.dedup();
         for (key, option) in [("network_mode", "network"), ("pid", "pid"), ("ipc", "ipc")] {
             let mode = node.take(key);
             match mode.text() {
                 Ok(text) if text.contains(':') => self.leave_out(&mode, format!("`{key}: {text}` of {}", it.service)),
-                text => it.options.extend(text.ok().map(|text| format!("--{option}={text}"))),
+                text => {
+                    it.options.extend(text.ok().filter(|it| !it.is_empty()).map(|text| format!("--{option}={text}")))
+                }
             }
         }
         if !it.table.contains_key("replicas") && !it.options.iter().any(|it| it.starts_with("--network=")) {
-            it.set_list("aliases", aliases);
+            it.set_list("aliases", unique(aliases, String::clone));
         }
         // It is only documentation.
         node.take("expose");
@@ -189,20 +236,25 @@ impl Project<'_> {
     }
 
     fn read_environment(&mut self, it: &mut Draft, node: &mut Node) -> Result<()> {
+        let mut own = BTreeMap::new();
+        for (name, entry) in node.take("environment").entries()? {
+            let text = if entry.is_null() { self.variables.values.get(&name).cloned() } else { Some(entry.text()?) };
+            own.insert(name, text);
+        }
+        // A file can use the variables of `environment`, unless the project has them too.
         let mut variables = self.variables.clone();
-        for mut file in node.take("env_file").items() {
-            let path = self.resolve_path(&file.take_text("path")?.map_or_else(|| file.text(), Ok)?);
-            let is_required = file.take_text("required")?.is_none_or(|it| it != "false");
-            it.env.extend(read_variables(self.input, &path, is_required.then_some(&file), &mut variables)?);
-            self.leave_out_rest(&format!("an `env_file` of {}", it.service), file);
+        let known = own.iter().filter(|it| !self.variables.values.contains_key(it.0));
+        variables.values.extend(known.filter_map(|(name, text)| Some((name.clone(), text.clone()?))));
+        let find_path = |file: &Node| file.clone().take("path").text().or(file.text());
+        for mut file in unique(node.take("env_file").items(), find_path) {
+            let (path, _) = (self.resolve_path(&find_path(&file)?), file.take("path"));
+            let (is_required, is_raw) =
+                (file.take_flag("required")? != Some(false), file.take_text("format")?.is_some());
+            read_variables(self.input, &path, is_required, is_raw, &mut variables).map_err(|why| file.error(why.0))?;
         }
         self.variables.missing = variables.missing;
-        for (name, entry) in node.take("environment").entries()? {
-            match if entry.is_null() { self.variables.values.get(&name).cloned() } else { Some(entry.text()?) } {
-                Some(text) => it.env.insert(name, text),
-                None => it.env.remove(&name),
-            };
-        }
+        it.env.extend(variables.read.into_iter().filter(|(name, _)| !own.contains_key(name)));
+        it.env.extend(own.into_iter().filter_map(|(name, text)| Some((name, text?))));
         match it.env.iter().find(|(_, text)| !SecretSource::find_all(text).is_empty()) {
             Some((name, _)) => Err(node.error(format!("the cluster would read a secret for the value of {name}"))),
             None => Ok(()),
@@ -211,33 +263,50 @@ impl Project<'_> {
 
     fn read_volume(&mut self, it: &mut Draft, mut volume: Node) -> Result<()> {
         let (source, target, options) = if let Some(target) = volume.take_text("target")? {
-            let (kind, mut bind) = (volume.take_text("type")?, volume.take("bind"));
-            let read_only = volume.take_text("read_only")?.filter(|it| it == "true").map(|_| "ro".to_owned());
-            let options = [read_only, bind.take_text("selinux")?, bind.take_text("propagation")?];
+            let (kind, mut bind, mut named) = (volume.take_text("type")?, volume.take("bind"), volume.take("volume"));
+            let read_only = volume.take_flag("read_only")?.filter(|it| *it).map(|_| "ro".to_owned());
+            let no_copy = named.take_flag("nocopy")?.filter(|it| *it).map(|_| "nocopy".to_owned());
+            let options = [read_only, bind.take_text("selinux")?, bind.take_text("propagation")?, no_copy];
             let options = Vec::from_iter(options.into_iter().flatten()).join(",");
+            if bind.clone().take_flag("create_host_path")? == Some(true) {
+                // It is the default of the short form.
+                bind.take("create_host_path");
+            }
             let source = volume.take_text("source")?;
             let source = source.map(|it| {
                 if kind.as_deref() == Some("bind") { self.resolve_path(&it).display().to_string() } else { it }
             });
-            [volume.clone(), bind]
+            [volume.clone(), bind, named]
                 .into_iter()
                 .for_each(|rest| self.leave_out_rest(&format!("the volume {target}"), rest));
             if kind.as_deref() == Some("tmpfs") {
-                it.options.push(format!("--tmpfs={target}"));
+                it.options.push(format!("--tmpfs={target}:{options}").trim_end_matches(':').to_owned());
                 return Ok(());
             }
             (source, target, options)
         } else {
             let text = volume.text()?;
             let Mount { source, target, options } = Mount::parse(&text);
-            (source.map(str::to_owned), target.to_owned(), options.to_owned())
+            let (known, others): (Vec<_>, Vec<_>) =
+                options.split_terminator(',').partition(|it| MOUNT_OPTIONS.contains(it));
+            if !others.is_empty() {
+                self.leave_out(
+                    &volume,
+                    format!("`{}` of the volume {target}, which Compose ignores too", others.join(",")),
+                );
+            }
+            (source.map(str::to_owned), target.to_owned(), known.join(","))
         };
         let source = match source {
             Some(path) if path.starts_with(['.', '/', '~']) => self.resolve_path(&path).display().to_string(),
             Some(name) => {
                 let mut definition = self.find_definition("volumes", &name, &volume)?;
-                let is_external = definition.take("external").text().is_ok_and(|it| it == "true");
-                let own = definition.take_text("name")?;
+                // Older files have the name within `external`.
+                let mut external = definition.clone().take("external");
+                let is_external =
+                    definition.take_flag("external").or_else(|it| external.is_map().then_some(Some(true)).ok_or(it))?
+                        == Some(true);
+                let own = definition.take_text("name")?.or(external.take_text("name")?);
                 if definition.clone().take_text("driver")?.is_some_and(|it| it == "local") {
                     definition.take("driver");
                 }
@@ -246,7 +315,9 @@ impl Project<'_> {
             }
             None => String::new(),
         };
-        it.mounts.push([source, target, options].join(":").trim_matches(':').to_owned());
+        it.mounts.push(
+            [source, clean(target.as_ref()).display().to_string(), options].join(":").trim_matches(':').to_owned(),
+        );
         Ok(())
     }
 
@@ -260,13 +331,14 @@ impl Project<'_> {
         let name = entry.take_text("source")?.map_or_else(|| entry.text(), Ok)?;
         let mut definition = self.find_definition(section, &name, &entry)?;
         let file = definition.take_text("file")?.map(|it| self.resolve_path(&it).display().to_string());
-        let parent = std::path::Path::new(if section == "secrets" { "/run/secrets" } else { "/" });
-        let target = parent.join(entry.take_text("target")?.unwrap_or(name.clone())).display().to_string();
+        let target =
+            file_directory(section).join(entry.take_text("target")?.unwrap_or(name.clone())).display().to_string();
         match (section, file) {
             ("secrets", file) => {
                 let variable = definition.take_text("environment")?.map(|it| format!("the variable {it}"));
                 let origin = file.or(variable).unwrap_or_else(|| format!("the external secret {name}"));
-                it.mounts.push(format!("{}:{target}", self.refer_to_secret(&name, &origin)));
+                let known = self.secrets.iter().find(|it| *it.1 == origin).map(|it| format!("${{secret:{}}}", it.0));
+                it.mounts.push(format!("{}:{target}", known.unwrap_or_else(|| self.add_secret(&name, origin))));
             }
             (_, Some(file)) => it.mounts.push(format!("{file}:{target}:ro")),
             (_, None) => self.leave_out(&entry, format!("the config {name} of {}, which is not a file", it.service)),
@@ -280,8 +352,7 @@ impl Project<'_> {
         let (mut after, mut wait_for) = (Vec::new(), Vec::new());
         for (name, mut how) in node.take("depends_on").entries()? {
             let resource = self.resources.get(&name).ok_or_else(|| how.error(format!("there is no service {name}")))?;
-            let list =
-                if how.take_text("restart")?.is_some_and(|it| it == "true") { &mut after } else { &mut wait_for };
+            let list = if how.take_flag("restart")? == Some(true) { &mut after } else { &mut wait_for };
             list.extend((!resource.is_empty()).then(|| resource.clone()));
         }
         it.set_list("after", after);
@@ -289,56 +360,96 @@ impl Project<'_> {
         if node.take_text("restart")?.is_some_and(|it| it == "no" || it.starts_with("on-failure")) {
             self.to_do.push(format!("the cluster restarts {} whenever it ends: remove it if it runs once", it.service));
         }
-        let mut health = node.take("healthcheck");
-        let test = health.take("test");
-        let test = if let Value::Text(line) = test.value { vec!["CMD-SHELL".to_owned(), line] } else { test.texts()? };
-        let interval = read_duration(health.take("interval"), Duration::from_secs(30))?;
-        let timeout = read_duration(health.take("timeout"), OPERATION_TIMEOUT)?.max(OPERATION_TIMEOUT);
-        let retries = read_number(&health.take("retries"), 3)?.clamp(1, 100);
-        let start = read_duration(health.take("start_period"), Duration::ZERO)?;
-        it.add_operation(
-            "start",
-            &[("timeout", start.saturating_add(interval.saturating_mul(retries)).max(START_TIMEOUT))],
-        );
-        let check = match (test.first().map(String::as_str), health.take_text("disable")?.as_deref()) {
-            (Some("NONE"), _) | (_, Some("true")) => {
-                it.options.push("--no-healthcheck".to_owned());
-                None
-            }
-            (Some("CMD-SHELL"), _) => Some(test[1..].join(" ")),
-            (Some("CMD"), _) => Some(serde_json::Value::from(&test[1..]).to_string()),
-            (Some(_), _) => return Err(health.error("the list in `test` must begin with CMD, CMD-SHELL or NONE")),
-            (None, _) => None,
-        };
-        if let Some(check) = check {
-            it.table["check"] = value(check);
-            it.table["tolerated-failures"] = value(i64::from(retries - 1));
-            it.add_operation("monitor", &[("interval", interval), ("timeout", timeout)]);
-        }
+        self.read_health_check(it, node.take("healthcheck"))?;
         // A container gets half of the timeout to end.
-        match read_duration(node.take("stop_grace_period"), Duration::ZERO)?.saturating_mul(2) {
-            timeout if timeout > OPERATION_TIMEOUT => it.add_operation("stop", &[("timeout", timeout)]),
+        match self.read_timeout(it, node, "stop_grace_period", OPERATION_TIMEOUT / 2)?.map(|it| it.saturating_mul(2)) {
+            Some(timeout) if timeout > OPERATION_TIMEOUT => it.add_operation("stop", &[("timeout", timeout)]),
             _ => {}
+        }
+        Ok(())
+    }
+
+    /// Reads a time that must leave room for the calls of the engine.
+    fn read_timeout(&mut self, it: &Draft, node: &mut Node, key: &str, least: Duration) -> Result<Option<Duration>> {
+        let node = node.take(key);
+        let time = read_duration(&node)?;
+        if time.is_some_and(|it| it < least) {
+            self.leave_out(&node, format!("`{key}` of {}: raised to {}", it.service, format_duration(least)));
+        }
+        Ok(time.map(|it| it.max(least)))
+    }
+
+    fn read_health_check(&mut self, it: &mut Draft, mut health: Node) -> Result<()> {
+        let (test, retries) = (health.take("test"), health.take("retries"));
+        it.check = if let Value::Text(line) = test.value { vec!["CMD-SHELL".to_owned(), line] } else { test.texts()? };
+        // For docker, zero selects the default.
+        let interval = read_duration(&health.take("interval"))?.filter(|it| !it.is_zero());
+        let timeout = self.read_timeout(it, &mut health, "timeout", OPERATION_TIMEOUT)?;
+        let count = Some(read_number(&retries, 0)?).filter(|it| *it > 0).unwrap_or(3);
+        let start = read_duration(&health.take("start_period"))?.unwrap_or_default();
+        let start = start.saturating_add(interval.unwrap_or(CHECK_TIME).saturating_mul(count.min(100)));
+        it.add_operation("start", &[("timeout", start.max(START_TIMEOUT))]);
+        match (it.check.first().map(String::as_str), health.take_flag("disable")?) {
+            (Some("NONE"), _) | (_, Some(true)) => {
+                it.check.clear();
+                it.options.push("--no-healthcheck".to_owned());
+                return Ok(());
+            }
+            // The shell runs only the first word, and gets the others as its arguments.
+            (Some("CMD-SHELL"), _) if it.check.len() > 2 => {
+                _ = it.check.splice(..1, ["CMD", "/bin/sh", "-c"].map(String::from))
+            }
+            (Some("CMD" | "CMD-SHELL") | None, _) => {}
+            (Some(_), _) => return Err(health.error("the list in `test` must begin with CMD, CMD-SHELL or NONE")),
+        }
+        if !it.check.is_empty() {
+            it.table["check"] = value("");
+            it.table["tolerated-failures"] = value(i64::from(count.min(100) - 1));
+        }
+        if count > 100 || it.check.is_empty() && !retries.is_null() {
+            let why = if it.check.is_empty() { "the check of the image keeps its own" } else { "lowered to 100" };
+            self.leave_out(&retries, format!("`retries` of {}: {why}", it.service));
+        }
+        if !it.check.is_empty() || interval.or(timeout).is_some() {
+            let times = [("interval", interval), ("timeout", timeout)];
+            it.add_operation("monitor", &times.map(|(key, time)| (key, time.unwrap_or(CHECK_TIME))));
         }
         self.leave_out_rest(&format!("the health check of {}", it.service), health);
         Ok(())
     }
 }
 
+/// Returns the directory in a container for the entries of `secrets` or `configs`.
+fn file_directory(section: &str) -> &'static std::path::Path {
+    if section == "secrets" { "/run/secrets" } else { "/" }.as_ref()
+}
+
 fn read_engine_options(it: &mut Draft, node: &mut Node) -> Result<()> {
-    for entry in ENGINE_OPTIONS.split(' ') {
-        let (key, option) = entry.split_once('=').unwrap_or((entry, entry));
-        it.options.extend(node.take(key).texts()?.iter().map(|text| format!("--{}={text}", option.replace('_', "-"))));
+    let mut add = |option: &str, texts: Vec<String>| {
+        it.options
+            .extend(texts.iter().filter(|it| !it.is_empty()).map(|it| format!("--{}={it}", option.replace('_', "-"))));
+    };
+    let rows = |table: &'static str| table.split(' ').map(|it| it.split_once('=').unwrap_or((it, it)));
+    for (key, option) in rows(ENGINE_OPTIONS) {
+        add(option, node.take(key).texts()?);
     }
-    for (key, option, separator) in PAIR_OPTIONS {
-        for (name, mut entry) in node.take(key).entries()? {
-            let text = match entry.take_text("soft")?.zip(entry.take_text("hard")?) {
-                Some((soft, hard)) => format!("{separator}{soft}:{hard}"),
-                None if entry.is_null() => String::new(),
-                None => format!("{separator}{}", entry.text()?),
-            };
-            it.options.push(format!("--{option}={name}{text}"));
-        }
+    for (key, option) in rows(ENGINE_FLAGS) {
+        add(option, node.take_flag(key)?.iter().map(bool::to_string).collect());
+    }
+    let before = |end: char| move |it: &String| it.split(end).next().map(str::to_owned);
+    add("tmpfs", unique(node.take("tmpfs").texts()?, before(':')));
+    let devices = node.take("devices").items().into_iter().map(read_device).collect::<Result<Vec<_>>>()?;
+    add("device", unique(devices, |it| it.split(':').take(2).last().map(str::to_owned)));
+    let mut take_pairs = |key| node.take(key).assignments()?.iter().map(Node::text).collect::<Result<Vec<_>>>();
+    add("label", unique(take_pairs("labels")?, before('=')));
+    add("sysctl", unique(take_pairs("sysctls")?, before('=')));
+    add(
+        "add-host",
+        take_pairs("extra_hosts")?.iter().map(|it| it.replacen('=', ":", 1).replace(['[', ']'], "")).collect(),
+    );
+    for (name, mut limit) in node.take("ulimits").entries()? {
+        let both = limit.take_text("soft")?.zip(limit.take_text("hard")?).map(|(soft, hard)| format!("{soft}:{hard}"));
+        add("ulimit", vec![format!("{name}={}", both.map_or_else(|| limit.text(), Ok)?)]);
     }
     Ok(())
 }

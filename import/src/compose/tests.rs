@@ -8,8 +8,14 @@ fn convert(text: &str, files: &[(&str, &str)]) -> Result<ConvertedCompose> {
         found.map(|(_, text)| (*text).to_owned()).ok_or(io::ErrorKind::NotFound.into())
     };
     let env = [("SHELL_WINS", "shell"), ("HOME", "/home/me")].map(|(name, it)| (name.to_owned(), it.to_owned())).into();
-    let input =
-        ComposeInput { directory: "/srv/My.Shop".as_ref(), name: None, engine: Engine::Podman, env, read: &read };
+    let input = ComposeInput {
+        directory: "/srv/My.Shop".as_ref(),
+        file: "compose.yaml".as_ref(),
+        name: None,
+        engine: Engine::Podman,
+        env,
+        read: &read,
+    };
     convert_compose(text, &input)
 }
 
@@ -72,7 +78,7 @@ fn what_is_left_out_is_listed_with_its_line() {
     let text = "x-base: &base {image: a, logging: {driver: local}}\nservices:\n  \
         web:\n    <<: *base\n    depends_on:\n      init: {condition: service_completed_successfully}\n      \
         db: {restart: true}\n      workers:\n  init: {image: a}\n  db: {image: a, volumes: ['/srv/db:/db'], ports: ['1:1']}\n  \
-        debug: {image: a, profiles: [debug]}\n  workers: {image: a, deploy: {replicas: 2, placement: {}}}";
+        debug: {image: a, profiles: [debug]}\n  workers: {image: a, deploy: {replicas: 2, placement: {x: 1}}}";
     let converted = convert(text, &[]).unwrap();
     let lines = Vec::from_iter(converted.left_out.iter().map(|it| it.split([',', ':']).take(2).collect::<String>()));
     let expected = [
@@ -101,8 +107,8 @@ fn errors_have_their_line() {
         (&deep, "line 4: `${` has no `}`"),
         ("  user: [[a]]", "line 4: expected a single value"),
         ("  image: b", "line 4: duplicate"),
-        ("  env_file: none", "line 4: cannot read /srv/My.Shop/none"),
-        ("  env_file: bad", "line 2 of /srv/My.Shop/bad: a quote is not closed"),
+        ("  env_file: none", "line 4: /srv/My.Shop/none: "),
+        ("  env_file: bad", "line 4: line 2 of /srv/My.Shop/bad: a quote is not closed"),
         ("  volumes: ['v:/v']", "line 4: the top-level `volumes` have no entry \"v\""),
         ("  depends_on: [b]", "line 4: there is no service b"),
         ("  extends: {service: b}", "line 4: `extends` is not supported"),
@@ -112,4 +118,35 @@ fn errors_have_their_line() {
             convert(&format!("services:\n a:\n  image: a\n{lines}"), &[("bad", "\nA='")]).unwrap_err().to_string();
         assert!(found.starts_with(error), "{found}");
     }
+}
+
+#[test]
+fn override_files_are_merged_and_named_in_notes() {
+    let other = "services:\n a:\n  image: b\n  ports: [2]\n  volumes: [/new:/data]\n  dns: !reset []\n  logging: x";
+    let (lines, files) = ("  ports: [1]\n  volumes: [/old:/data/]\n  dns: x", [("docker-compose.override.yml", other)]);
+    let it = container(lines, &files);
+    assert_eq!(
+        (&*it.image, it.ports.join(" "), it.mounts.concat(), it.options.len()),
+        ("docker.io/library/b", "1 2".to_owned(), "/new:/data".to_owned(), 0)
+    );
+    let notes = convert("services: {a: {image: a}}", &files).unwrap().left_out;
+    assert_eq!(notes, ["line 7 of /srv/My.Shop/docker-compose.override.yml: `logging` of a"]);
+    let listed = [(".env", "COMPOSE_FILE=compose.yaml:b.yml"), ("b.yml", "services: {a: {image: c}}"), files[0]];
+    assert_eq!(container("", &listed).image, "docker.io/library/c");
+}
+
+#[test]
+fn a_password_that_became_a_secret_is_nowhere_in_clear() {
+    let check = |test: &str, password: &str| {
+        container(&format!("  environment: {{PASS: {password}}}\n  healthcheck:\n   test: {test}"), &[]).check.unwrap()
+    };
+    assert_eq!(check("[CMD, ping, -pk3y-1]", "k3y-1"), r#"'ping' '-p'"$PASS"''"#);
+    assert_eq!(check(r#"ping k3y-1 "a k3y-1""#, "k3y-1"), r#"ping "$PASS" "a ${PASS}""#);
+    assert_eq!(check("mysql -u shop -pshop", "shop"), r#"mysql -u shop -p"$PASS""#);
+    let text = "services:\n a:\n  image: a\n  command: run k3y-1\n  healthcheck: {test: ping k3y-1}\n \
+        b: {image: b, environment: {PASS: k3y-1}}";
+    let converted = convert(text, &[]).unwrap();
+    assert!(!converted.text.contains("k3y-1"), "{}", converted.text);
+    assert!(converted.text.contains("env.SECRET_MYSHOP_PASS = \"${secret:myshop-pass}\""), "{}", converted.text);
+    assert!(converted.left_out[0].starts_with("line 4: a password in the command line of a"));
 }

@@ -12,11 +12,18 @@ const MAX_VALUE: usize = 128 * 1024;
 #[derive(Clone, Default)]
 pub(super) struct Variables {
     pub(super) values: BTreeMap<String, String>,
+    /// Variables from the files that are being read. Those in `values` take precedence.
+    pub(super) read: BTreeMap<String, String>,
     /// Variables that were used without a value or default.
     pub(super) missing: BTreeSet<String>,
 }
 
 impl Variables {
+    /// Returns the value of a variable, unless it is empty.
+    pub(super) fn get(&self, name: &str) -> Option<&str> {
+        self.values.get(name).map(String::as_str).filter(|it| !it.is_empty())
+    }
+
     /// Replaces `$NAME`, `${NAME}` with its operators `-`, `?` and `+`, and `$$`.
     pub(super) fn interpolate(&mut self, mut text: &str) -> Result<String, String> {
         let mut filled = String::new();
@@ -41,7 +48,7 @@ impl Variables {
     fn evaluate(&mut self, expression: &str) -> Result<String, String> {
         let (name, rest) = expression.split_at(name_length(expression));
         let (operation, needs_text) = rest.strip_prefix(':').map_or((rest, false), |it| (it, true));
-        let value = self.values.get(name).filter(|it| !(needs_text && it.is_empty())).cloned();
+        let value = self.values.get(name).or(self.read.get(name)).filter(|it| !(needs_text && it.is_empty())).cloned();
         match (operation.split_at_checked(1), value) {
             _ if name.is_empty() => Err(format!("`${{{expression}}}` does not name a variable")),
             (_, None) if rest.is_empty() => {
@@ -57,32 +64,39 @@ impl Variables {
         }
     }
 
-    /// Returns the variables in `.env` or an `env_file`, or the line of an error with its description. They are added
-    /// to the known ones, which take precedence.
-    pub(super) fn read_file(&mut self, text: &str) -> Result<BTreeMap<String, String>, (usize, String)> {
-        let (known, mut found) = (self.values.clone(), BTreeMap::new());
-        let mut lines = text.trim_start_matches('\u{feff}').lines().zip(1..);
-        while let Some((line, number)) = lines.next() {
-            let line = line.trim_start().trim_start_matches("export ");
-            let Some((name, value)) = line.split_once(['=', ':']).filter(|_| !line.starts_with('#')) else {
-                found.extend(known.get_key_value(line.trim()).map(|(name, value)| (name.clone(), value.clone())));
-                continue;
-            };
-            let (name, value) = (name.trim(), value.trim_start());
-            let value = match value.chars().next() {
-                _ if name.is_empty() || name.contains(' ') => Err("expected NAME=VALUE".to_owned()),
-                Some(quote @ ('"' | '\'')) => {
-                    let more = lines.by_ref().flat_map(|(line, _)| std::iter::once('\n').chain(line.chars()));
-                    let text = read_quoted(quote, value[1..].chars().chain(more));
-                    text.ok_or("a quote is not closed".to_owned()).and_then(|it| self.interpolate(&it))
-                }
-                _ => self.interpolate(value.split(" #").next().unwrap_or_default().trim_end()),
-            };
-            let value = value.map_err(|why| (number, why))?;
-            self.values.insert(name.to_owned(), known.get(name).unwrap_or(&value).clone());
-            found.insert(name.to_owned(), value);
+    /// Adds the variables in `.env` or an `env_file` to `read`. Returns the line of an error with its description.
+    pub(super) fn read_file(&mut self, text: &str, is_raw: bool) -> Result<(), (usize, String)> {
+        let mut rest = text.trim_start_matches('\u{feff}').trim_start();
+        while !rest.is_empty() {
+            let line = || 1 + text[..text.len() - rest.len()].matches('\n').count();
+            rest = self.read_statement(rest, is_raw).map_err(|why| (line(), why))?.trim_start();
         }
-        Ok(found)
+        Ok(())
+    }
+
+    /// Reads a comment or a variable, and returns the text after it.
+    fn read_statement<'t>(&mut self, text: &'t str, is_raw: bool) -> Result<&'t str, String> {
+        let text = text.strip_prefix("export").filter(|it| it.starts_with([' ', '\t'])).unwrap_or(text);
+        let (line, mut rest) = text.split_at(text.find('\n').unwrap_or(text.len()));
+        let (name, value) = line.split_once(['=', ':']).map_or((line, None), |it| (it.0, Some(it.1)));
+        let name = name.trim();
+        let value = match value.map(|it| (it, it.trim_start())) {
+            _ if name.starts_with('#') => None,
+            _ if name.is_empty() || !name.chars().all(|it| it.is_alphanumeric() || "_.-[]".contains(it)) => {
+                return Err("expected NAME=VALUE".to_owned());
+            }
+            None => self.values.get(name).cloned(),
+            Some((raw, _)) if is_raw => Some(raw.trim_end_matches('\r').to_owned()),
+            Some((_, value)) if value.starts_with(['"', '\'']) => {
+                let mut chars = text[line.len() - value.len()..].chars();
+                let quoted = read_quoted(&mut chars)?;
+                rest = chars.as_str();
+                Some(self.interpolate(&quoted)?)
+            }
+            Some((_, value)) => Some(self.interpolate(value.split(" #").next().unwrap_or_default().trim_end())?),
+        };
+        self.read.extend(value.map(|it| (name.to_owned(), it)));
+        Ok(rest)
     }
 }
 
@@ -102,23 +116,22 @@ fn closing_brace(text: &str) -> Option<usize> {
         .filter(|_| depth == 0)
 }
 
-/// Returns the text up to the closing quote, with `$$` for each dollar sign that is no variable.
-fn read_quoted(quote: char, mut chars: impl Iterator<Item = char>) -> Option<String> {
-    let mut text = String::new();
+/// Returns the text between two quotes, with `$$` for each dollar sign that is no variable.
+fn read_quoted(chars: &mut std::str::Chars<'_>) -> Result<String, &'static str> {
+    let mut take = || chars.next().ok_or("a quote is not closed");
+    let (quote, mut text) = (take()?, String::new());
     loop {
-        match chars.next()? {
-            '\\' => match (chars.next()?, quote) {
+        match take()? {
+            '\\' => match (take()?, quote) {
                 (next, _) if next == quote => text.push(quote),
-                ('n', '"') => text.push('\n'),
-                ('r', '"') => text.push('\r'),
-                ('t', '"') => text.push('\t'),
-                ('\\', '"') => text.push('\\'),
+                ('0', '"') => return Err("cannot read `\\0`: use single quotes, or write the character itself"),
                 ('$', '"') => text += "$$",
+                (next, '"') if let Some(at) = "abfnrtv\\".find(next) => text += &"\x07\x08\x0c\n\r\t\x0b\\"[at..=at],
                 ('$', _) => text += "\\$$",
                 (next, _) => text.extend(['\\', next]),
             },
             '$' if quote == '\'' => text += "$$",
-            next if next == quote => return Some(text),
+            next if next == quote => return Ok(text),
             next => text.push(next),
         }
     }

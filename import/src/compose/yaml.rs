@@ -3,14 +3,43 @@
 
 use super::{ComposeError, Result};
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
-use serde_saphyr::Spanned;
+use serde_saphyr::{Spanned, Tagged};
 use std::fmt;
+use std::path::Path;
+use std::rc::Rc;
+
+/// A line of a file, or with line 0 the whole file.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Place {
+    /// `None` for the file that the operator has named.
+    pub(super) file: Option<Rc<Path>>,
+    pub(super) line: usize,
+}
+
+impl Place {
+    pub(super) fn error(&self, what: impl Into<String>) -> ComposeError {
+        ComposeError(format!("{self}: {}", what.into()))
+    }
+}
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (&self.file, self.line) {
+            (Some(file), 0) => write!(f, "{}", file.display()),
+            (Some(file), line) => write!(f, "line {line} of {}", file.display()),
+            (None, line) => write!(f, "line {}", line.max(1)),
+        }
+    }
+}
 
 /// A value and the line in which it begins.
 #[derive(Clone, Default)]
 pub(super) struct Node {
-    pub(super) line: usize,
+    pub(super) place: Place,
     pub(super) value: Value,
+    tag: Option<String>,
+    /// Position of the value in its file, in bytes.
+    offset: Option<u64>,
 }
 
 #[derive(Clone, Default)]
@@ -24,43 +53,97 @@ pub(super) enum Value {
 }
 
 impl Node {
-    /// Parses a document, with its anchors and merge keys resolved.
-    pub(super) fn parse(text: &str) -> Result<Node> {
+    /// Parses the documents of a file, with their anchors and merge keys resolved. Adds the values that Compose
+    /// reads in another way to `notes`.
+    pub(super) fn parse(text: &str, file: Option<&Rc<Path>>, notes: &mut Vec<(Place, &str)>) -> Result<Vec<Node>> {
+        let text = text.trim_start_matches('\u{feff}');
         let options = serde_saphyr::options! { strict_booleans: true, with_snippet: false, legacy_octal_numbers: true };
-        serde_saphyr::from_str_with_options(text, options).map_err(|error| {
-            let (line, what) = (error.location().map_or(1, |it| it.line() as usize), error.to_string());
-            ComposeError::at(line, what.split(" at line ").next().unwrap_or_default())
-        })
+        let mut documents: Vec<Node> =
+            serde_saphyr::from_str_multiple_with_options(text, options).map_err(|error| {
+                let (line, what) = (error.location().map_or(1, |it| it.line() as usize), error.to_string());
+                Place { file: file.cloned(), line }.error(what.split(" at line ").next().unwrap_or_default())
+            })?;
+        let has_merge_key = text.contains("<<:");
+        let mut complete = |node: &mut Node| {
+            node.place.file = file.cloned();
+            if has_merge_key && (node.has_tag("!reset") || node.has_tag("!override")) {
+                notes.push((node.place.clone(), "the side effects of a tag on `<<` in Compose: check this setting"));
+            }
+            let source = node.offset.and_then(|at| text.get(at as usize..)).unwrap_or_default();
+            if let (Value::Text(word), None) = (&mut node.value, &node.tag)
+                && source.starts_with(|it: char| it.is_ascii_digit() || "+-".contains(it))
+            {
+                // Compose takes more words for numbers and times than YAML 1.2 does.
+                let shape = word.replace(|it: char| it.is_ascii_digit(), "0");
+                if shape.starts_with("0000-0") && shape.chars().all(|it| "0-:.+TtZ ".contains(it)) {
+                    notes.push((node.place.clone(), "the time that Compose adds to a date without quotes"));
+                } else if word.trim_start_matches(['+', '-']).starts_with('0') || word.contains('_') {
+                    *word = word.replace('_', "").parse().map_or(word.clone(), format_float);
+                }
+            }
+            Ok(())
+        };
+        documents.iter_mut().try_for_each(|it| it.visit(&mut complete)).map(|()| documents)
     }
 
-    /// Replaces each text by the result of `fill`, which also gets its line.
-    pub(super) fn fill_texts(&mut self, fill: &mut impl FnMut(&str, usize) -> Result<String>) -> Result<()> {
+    /// Calls `change` for this node and all within it.
+    pub(super) fn visit(&mut self, change: &mut impl FnMut(&mut Node) -> Result<()>) -> Result<()> {
+        change(self)?;
         match &mut self.value {
-            Value::Null => Ok(()),
-            Value::Text(text) => fill(text, self.line).map(|filled| *text = filled),
-            Value::List(items) => items.iter_mut().try_for_each(|it| it.fill_texts(fill)),
-            Value::Map(entries) => entries.iter_mut().try_for_each(|(_, it)| it.fill_texts(fill)),
+            Value::List(items) => items.iter_mut().try_for_each(|it| it.visit(change)),
+            _ => self.children().try_for_each(|(_, it)| it.visit(change)),
         }
     }
 
+    /// Returns the entries of a mapping. Other values have none.
+    pub(super) fn children(&mut self) -> impl Iterator<Item = (&str, &mut Node)> {
+        let entries = if let Value::Map(entries) = &mut self.value { &mut entries[..] } else { &mut [] };
+        entries.iter_mut().map(|(key, node)| (&**key, node))
+    }
+
+    /// Returns another value at the place of this one.
+    pub(super) fn with(&self, value: Value) -> Node {
+        Node { place: self.place.clone(), value, ..Node::default() }
+    }
+
+    pub(super) fn has_tag(&self, tag: &str) -> bool {
+        self.tag.as_deref() == Some(tag)
+    }
+
     pub(super) fn error(&self, what: impl Into<String>) -> ComposeError {
-        ComposeError::at(self.line, what)
+        self.place.error(what)
     }
 
     /// Removes and returns an entry of a mapping. A missing one is null.
     pub(super) fn take(&mut self, key: &str) -> Node {
-        let Value::Map(entries) = &mut self.value else { return Node { line: self.line, value: Value::Null } };
-        let at = entries.iter().position(|(name, _)| name == key);
-        at.map_or(Node { line: self.line, value: Value::Null }, |at| entries.remove(at).1)
+        let missing = self.with(Value::Null);
+        let Value::Map(entries) = &mut self.value else { return missing };
+        entries.iter().position(|(name, _)| name == key).map_or(missing, |at| entries.remove(at).1)
     }
 
+    /// Removes and returns a boolean, which Compose also accepts in the words of YAML 1.1.
+    pub(super) fn take_flag(&mut self, key: &str) -> Result<Option<bool>> {
+        let node = self.take(key);
+        match if node.is_null() { return Ok(None) } else { node.text()?.to_lowercase() }.as_str() {
+            "true" | "yes" | "y" | "on" => Ok(Some(true)),
+            "false" | "no" | "n" | "off" => Ok(Some(false)),
+            _ => Err(node.error(format!("`{key}` must be true or false"))),
+        }
+    }
+
+    /// Removes and returns a text. An empty one, as an unset variable leaves it, counts as missing.
     pub(super) fn take_text(&mut self, key: &str) -> Result<Option<String>> {
         let node = self.take(key);
-        if node.is_null() { Ok(None) } else { node.text().map(Some) }
+        if node.is_null() { Ok(None) } else { node.text().map(|it| Some(it).filter(|it| !it.is_empty())) }
     }
 
     pub(super) fn is_null(&self) -> bool {
         matches!(self.value, Value::Null)
+    }
+
+    /// Returns `true` for null, and for a mapping in which all values are empty.
+    pub(super) fn is_empty(&self) -> bool {
+        self.is_null() || matches!(&self.value, Value::Map(entries) if entries.iter().all(|it| it.1.is_empty()))
     }
 
     pub(super) fn is_map(&self) -> bool {
@@ -94,11 +177,34 @@ impl Node {
         };
         if let Value::Map(entries) = self.value { Ok(entries) } else { self.items().into_iter().map(split).collect() }
     }
+
+    /// Returns the same as [`Node::entries`], as items `NAME` and `NAME=VALUE`. A name can have a list of values.
+    pub(super) fn assignments(self) -> Result<Vec<Node>> {
+        let mut all = Vec::new();
+        for (name, entry) in self.entries()? {
+            all.extend(entry.is_null().then(|| entry.with(Value::Text(name.clone()))));
+            for text in entry.clone().texts()? {
+                all.push(entry.with(Value::Text(format!("{name}={text}"))));
+            }
+        }
+        Ok(all)
+    }
+}
+
+/// Formats a number with a fraction as Compose does.
+fn format_float(number: f64) -> String {
+    let text = format!("{number:e}");
+    match text.split_once('e').and_then(|(digits, it)| Some((digits, it.parse::<i32>().ok()?))) {
+        Some((digits, exponent)) if !(-4..6).contains(&exponent) => format!("{digits}e{exponent:+03}"),
+        _ => number.to_string(),
+    }
 }
 
 impl<'de> Deserialize<'de> for Node {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Node, D::Error> {
-        Spanned::<Value>::deserialize(from).map(|it| Node { line: it.defined.line() as usize, value: it.value })
+        let Spanned { value: Tagged(value, tag), defined, .. } = Spanned::deserialize(from)?;
+        let place = Place { file: None, line: defined.line() as usize };
+        Ok(Node { place, value, tag, offset: defined.span().byte_offset() })
     }
 }
 
@@ -119,10 +225,14 @@ macro_rules! visit_as_text {
 impl<'de> Visitor<'de> for Value {
     type Value = Value;
 
-    visit_as_text!(visit_bool: bool, visit_i64: i64, visit_u64: u64, visit_f64: f64, visit_str: &str);
+    visit_as_text!(visit_bool: bool, visit_i64: i64, visit_u64: u64, visit_str: &str);
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a value, a list or a mapping")
+    }
+
+    fn visit_f64<E>(self, number: f64) -> Result<Value, E> {
+        Ok(Value::Text(format_float(number)))
     }
 
     fn visit_unit<E>(self) -> Result<Value, E> {
@@ -135,8 +245,9 @@ impl<'de> Visitor<'de> for Value {
 
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Value, A::Error> {
         // A list or mapping begins in the line after its key.
-        let at_key =
-            |(key, node): (Spanned<String>, Node)| (key.value, Node { line: key.defined.line() as usize, ..node });
+        let at_key = |(key, node): (Spanned<String>, Node)| {
+            (key.value, Node { place: Place { file: None, line: key.defined.line() as usize }, ..node })
+        };
         let next = || entries.next_entry().transpose().map(|it| it.map(at_key));
         std::iter::from_fn(next).collect::<Result<_, _>>().map(Value::Map)
     }

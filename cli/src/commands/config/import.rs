@@ -28,7 +28,8 @@ pub(crate) struct Args {
 pub(super) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let text = read_text(&args.file)?;
     let is_yaml = args.file.extension().is_some_and(|it| it == "yaml" || it == "yml");
-    if is_yaml || text.lines().any(|it| it.starts_with("services:")) {
+    let start = text.trim_start_matches('\u{feff}');
+    if is_yaml || start.starts_with('{') || start.lines().any(|it| it.starts_with("services:")) {
         import_compose(&text, args, context)
     } else if args.docker {
         Err(Failure::usage("--docker is only for compose files"))
@@ -38,22 +39,20 @@ pub(super) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 }
 
 fn import_compose(text: &str, args: &Args, context: &Context<'_>) -> Result<(), Failure> {
-    let parent = args.file.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let directory = parent.canonicalize().map_err(|error| Failure::cannot("find", parent, error))?;
+    let real = std::env::current_dir().map_err(|error| Failure::cannot("find", Path::new("."), error))?;
+    // Compose names the project after the directory as the shell shows it, also if that is a link.
+    let shown = std::env::var_os("PWD").map(PathBuf::from).filter(|it| it.canonicalize().is_ok_and(|it| it == real));
     let input = ComposeInput {
-        directory: &directory,
+        directory: shown.as_ref().unwrap_or(&real),
+        file: &args.file,
         name: args.name.as_deref(),
         engine: if args.docker { Engine::Docker } else { Engine::Podman },
         env: std::env::vars_os().filter_map(|(name, it)| name.into_string().ok().zip(it.into_string().ok())).collect(),
         read: &|path| fs::read_to_string(path),
     };
-    let mut converted = ::import::convert_compose(text, &input)
+    let converted = ::import::convert_compose(text, &input)
         .map_err(|error| Failure::refused(format!("cannot convert {}", args.file.display())).because(error))?;
-    let overrides = ["override.yaml", "override.yml"].map(|it| args.file.with_extension(it));
-    let overrides = overrides.iter().filter(|it| it.exists());
-    converted
-        .left_out
-        .extend(overrides.map(|it| format!("{}; import the output of `docker compose config`", it.display())));
+    converted.merged.iter().for_each(|file| context.output.note(&format!("merged with {}", file.display())));
     write_result(&converted.text, &converted.left_out, args, "extend the cluster file with", context)?;
     converted.to_do.iter().for_each(|step| context.output.note(&format!("to do: {step}")));
     Ok(())

@@ -7,7 +7,7 @@ use config::{
     Access, AgentRef, Alert, DaemonSettings, OperationOptions, WATCHDOG, WrittenFile, cluster_options, format_duration,
     write,
 };
-use scheduler::situation::{Configuration, NodeKind, Resource, Value};
+use scheduler::situation::{Configuration, NodeKind, Resource, ResourceKind, Value};
 use std::time::Duration;
 
 /// Cluster options in which Pacemaker stores data about itself.
@@ -61,6 +61,10 @@ pub fn convert_cib_with_sbd(text: &str, name: &str, sbd_settings: &str) -> Resul
     for set in &mut configuration.operation_defaults {
         replace_invalid(&mut set.values, "all operations", &mut left_out);
     }
+    configuration.properties.iter().for_each(|set| name_invalid(&set.values.refused, "the cluster", &mut left_out));
+    for set in &configuration.resource_defaults {
+        name_invalid(&set.values.refused, "all resources", &mut left_out);
+    }
     inline_templates(&mut configuration, &forms.bundles);
     merge::merge_sets(&mut configuration);
     let mut entries = configuration.nodes.extract_if(.., |node| forms.remote.contains(&node.name)).collect();
@@ -77,6 +81,7 @@ pub fn convert_cib_with_sbd(text: &str, name: &str, sbd_settings: &str) -> Resul
     let has_access_control = filter_properties(&mut configuration, &mut left_out);
     unsupported::remove_unsupported(&mut configuration, &mut left_out);
     remove_order_loops(&mut configuration, &mut left_out);
+    crate::changes::name_changes(text, [&situation.configuration, &configuration], &mut left_out)?;
     let watched = fencing.devices.iter().any(|device| device.agent == WATCHDOG);
     let two_node = members == 2 && !watched;
     if two_node {
@@ -157,6 +162,11 @@ fn remove_order_loops(configuration: &mut Configuration, left_out: &mut Vec<Stri
 /// Limits the timeouts of a resource and its members, and replaces placeholders for secrets.
 fn prepare_resource(resource: &mut Resource, left_out: &mut Vec<String>) {
     let id = resource.id.clone();
+    resource.meta.iter().for_each(|set| name_invalid(&set.values.refused, &id, left_out));
+    // A clone in a cluster file has no parameters. Of two sets with the same score, the later one takes precedence.
+    if let ResourceKind::Clone(child) = &mut resource.kind {
+        child.params.splice(..0, resource.params.drain(..));
+    }
     for operation in &mut resource.operations {
         let of = format!("{} of {id}", operation.name);
         replace_invalid(&mut operation.options, &of, left_out);
@@ -172,13 +182,18 @@ fn prepare_resource(resource: &mut Resource, left_out: &mut Vec<String>) {
     resource.parts_mut().into_iter().for_each(|part| prepare_resource(part, left_out));
 }
 
-/// Replaces a timeout that is zero or invalid by the longest possible one. In Pacemaker, zero means no limit. For an
-/// invalid timeout it uses its default of 20 s, and fences the node if a stop takes longer. Lists an unknown
-/// `on-fail`, which gets its default.
-fn replace_invalid(options: &mut OperationOptions, of: &str, left_out: &mut Vec<String>) {
-    for value in options.refused.iter().filter(|value| value.name == "on-fail").filter_map(|it| it.value.as_ref()) {
-        left_out.push(format!("on-fail = {value:?} of {of}: this version does not support it"));
+/// Lists values that their options cannot have, and that get their defaults.
+fn name_invalid<'v>(refused: impl IntoIterator<Item = &'v Value>, of: &str, left_out: &mut Vec<String>) {
+    for Value { name, value } in refused {
+        left_out.extend(value.iter().map(|it| format!("{name} = {it:?} of {of}: this version does not support it")));
     }
+}
+
+/// Replaces a timeout that is zero or invalid by the longest possible one. In Pacemaker, zero means no limit. For an
+/// invalid timeout it uses its default of 20 s, and fences the node if a stop takes longer. Lists the other
+/// invalid values.
+fn replace_invalid(options: &mut OperationOptions, of: &str, left_out: &mut Vec<String>) {
+    name_invalid(options.refused.iter().filter(|value| value.name != "timeout"), of, left_out);
     let refused = options.refused.iter().find(|value| value.name == "timeout");
     let refused = refused.and_then(|value| value.value.clone());
     let (written, meant) = match (refused, options.timeout) {

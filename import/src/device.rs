@@ -60,10 +60,6 @@ pub(crate) fn create_device(
         );
         device.actions.insert(action, ActionOptions { call, ..options });
     }
-    // paceline never requests the list of nodes from a device.
-    for option in ["list_action", "list_timeout", "list_retries"] {
-        let _ = take(option);
-    }
     left_out.extend(refused);
     share_options(&mut device);
 
@@ -200,7 +196,6 @@ mod tests {
             ("pcmk_reboot_timeout", "900"),
             ("pcmk_off_retries", "4"),
             ("pcmk_monitor_timeout", "120s"),
-            ("pcmk_list_timeout", "9"),
         ]);
         assert_eq!(left_out, [""; 0]);
         let [alpha, beta] = ["alpha", "beta"].map(|name| NodeId::new(name).unwrap());

@@ -42,8 +42,15 @@ pub(crate) fn extract_fencing(
         let hints: Vec<NodeId> = hints.into_iter().cloned().collect();
         match convert_device(resource, &templates, agent, (&nodes, &hints), timeout, sbd_settings, left_out) {
             // A node has only one watchdog, even if the CIB has several devices for it.
-            Ok(device) if device.agent == WATCHDOG && has_watchdog(&fencing) => {}
-            Ok(device) => fencing.devices.push(Device { enabled: device.enabled && is_usable, ..device }),
+            Ok(device) if device.agent == WATCHDOG && has_watchdog(&fencing) => {
+                left_out.push(format!("the fence device {}: check `nodes` of the other watchdog device", device.name));
+            }
+            Ok(device) => {
+                left_out.extend(
+                    (!is_usable).then(|| format!("the bans of {} from all nodes: it is disabled", device.name)),
+                );
+                fencing.devices.push(Device { enabled: device.enabled && is_usable, ..device });
+            }
             Err(why) => left_out.push(format!("the fence device {}: {why}", resource.id)),
         }
         gone.insert(resource.id.clone());
@@ -114,11 +121,12 @@ fn add_watchdog(
     left_out: &mut Vec<String>,
 ) {
     let waits = take_property(configuration, "fencing-watchdog-timeout").is_some_and(|timeout| timeout != "0");
-    if !has_watchdogs(configuration) || !waits || has_watchdog(fencing) {
-        return;
-    }
-    if let Some(device) = fencing.devices.iter().find(|device| device.agent == config::SBD) {
-        left_out.push(format!("stonith-watchdog-timeout: nodes are fenced through the disks of {}", device.name));
+    let disks = fencing.devices.iter().find(|device| device.agent == config::SBD);
+    left_out.extend(waits.then(|| match disks {
+        Some(device) => format!("stonith-watchdog-timeout: nodes are fenced through the disks of {}", device.name),
+        None => "the time in stonith-watchdog-timeout: a watchdog device has its own".to_owned(),
+    }));
+    if !has_watchdogs(configuration) || !waits || has_watchdog(fencing) || disks.is_some() {
         return;
     }
     match (DeviceId::new(WATCHDOG), plugin::check_watchdogs(nodes.len())) {
@@ -165,7 +173,12 @@ fn convert_device(
     if let Some(disks) = plugin::add_disks(&agent, &mut params, sbd_settings) {
         left_out.push(format!("the disks of {name}, which the CIB lacks: the file has those of this host ({disks})"));
     }
-    let agent = plugin::replace_plugin(&agent, &mut params, nodes.len())?;
+    let (earlier, names) = (agent, Vec::from_iter(params.keys().cloned()));
+    let agent = plugin::replace_plugin(&earlier, &mut params, nodes.len())?;
+    if agent != earlier {
+        let lost = String::from_iter(names.iter().filter(|it| !params.contains_key(*it)).map(|it| format!(", {it}")));
+        left_out.push(format!("{earlier}{lost} of the fence device {name}: replaced by {agent}; check `params`"));
+    }
     let says_time = ["pcmk_reboot_timeout", "pcmk_off_timeout"].iter().any(|name| params.contains_key(*name));
     let mut device = crate::device::create_device(name, &agent, params, (nodes, hints), left_out);
     // If this device were used to fence another node, it would switch off the wrong host and report success.

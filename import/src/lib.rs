@@ -8,6 +8,7 @@ mod access;
 mod alert;
 mod attributes;
 mod bundle;
+mod changes;
 mod cluster_file;
 mod compose;
 mod constraint;

@@ -1,5 +1,7 @@
 //! Converts CIBs of whole Pacemaker clusters to cluster files.
 
+mod compose;
+
 use config::{Config, Severity};
 
 const CIBS: [(&str, &str); 5] = [
@@ -296,4 +298,35 @@ fn the_keys_of_fence_scsi_stay_those_of_corosync() {
     // The MD5 hashes of the names begin with fb54 (shop), 2c17 (alpha) and 987b (beta).
     assert_eq!(keys(""), ["fb540001", "fb540000"]);
     assert_eq!(keys("<nvpair id='k' name='key_value' value='hash'/>"), ["fb542c17", "fb54987b"]);
+}
+
+#[test]
+fn each_changed_setting_is_named() {
+    let cib = r#"<cib><configuration><crm_config><cluster_property_set id="p">
+        <nvpair id="p1" name="stonith-enabled" value="false"/><nvpair id="p2" name="cluster-name" value="my shop"/>
+        <nvpair id="p3" name="symmetric-cluster" value="maybe"/><nvpair id="p4" name="stonith-watchdog-timeout" value="9"/>
+        </cluster_property_set></crm_config><nodes><node id="1" uname="a"/></nodes><resources>
+        <primitive id="files" class="systemd" type="files">
+          <meta_attributes id="m"><nvpair id="m1" name="multiple-active" value="some"/></meta_attributes>
+          <operations><op id="o1" name="monitor" interval="30s" on-fail="fence"/><op id="o2" name="start" interval="x"/>
+          </operations></primitive>
+        <primitive id="old" class="nagios" type="check"/><container id="box"/>
+        <clone id="all"><instance_attributes id="i"><nvpair id="i1" name="state" value="/run/x"/></instance_attributes>
+          <utilization id="u"/><primitive id="one" class="ocf" provider="x" type="D"/></clone>
+        <primitive id="bmc" class="stonith" type="external/ipmi">
+          <instance_attributes id="b"><rule id="night"/><nvpair id="b1" name="hostname" value="a"/>
+            <nvpair id="b2" name="passwd_method" value="file"/></instance_attributes>
+          <meta_attributes id="c"><nvpair id="c1" name="provides" value="unfencing"/></meta_attributes>
+          <operations><op id="o3" name="monitor" interval="1h"/></operations></primitive>
+        </resources><constraints><rsc_order id="later" first="old" then="files"/>
+        <rsc_location id="here" rsc="files" node="a" score="much"/>
+        <rsc_colocation id="near" rsc="files" with-rsc="all" with-rsc-role="Chief" score="1"/>
+        </constraints></configuration></cib>"#;
+    let written = import::convert_cib(cib, "t").expect("a CIB");
+    let left_out = written.left_out.join("\n");
+    let settings = "on-fail = \"fence\" of files|my shop|maybe|stonith-watchdog-timeout|multiple-active|interval = \"x\"|\
+        container box|utilization of all|external/ipmi|passwd_method|rule night|provides|operations of the fence device|\
+        old in the rsc_order later|much|Chief";
+    settings.split('|').for_each(|it| assert!(left_out.contains(it), "{it} in\n{left_out}"));
+    assert!(written.text.contains("state = \"/run/x\""), "{}", written.text);
 }

@@ -1,4 +1,4 @@
-//! `cargo xtask setup`: installs the Debian packages that the ignored tests need. No other command installs packages.
+//! `cargo xtask setup`: installs the packages that the ignored tests need. No other command installs Debian packages.
 
 use anyhow::{Result, ensure};
 use clap::Args;
@@ -96,18 +96,34 @@ fn is_installed(files: &str) -> bool {
     files.split(' ').any(|file| Path::new(file).exists())
 }
 
-/// Installs the missing packages. Fails without root or apt, and if a package cannot be installed.
+/// Directory for Docker Compose, and its package in conda-forge. Debian 12 has only version 1.
+const COMPOSE: [&str; 2] = ["/var/cache/paceline-e2e/compose", "docker-compose=5.5.1"];
+
+/// Installs the missing packages. Fails without root, apt or micromamba, and if a package cannot be installed.
 pub fn run(options: &SetupOptions) -> Result<bool> {
+    install_debian_packages(options)?;
+    let [directory, package] = COMPOSE;
+    if !Path::new(directory).join("bin/docker-compose").exists() {
+        println!("missing: {package} from conda-forge, for the import of compose files");
+        let mut create = Command::new("micromamba");
+        create.args(["create", "-qy", "-c", "conda-forge", "-p", directory, package]).stdin(Stdio::null());
+        let is_done = options.dry_run || create.status().is_ok_and(|status| status.success());
+        ensure!(is_done, "cannot install {package}: this needs root, and micromamba in PATH");
+    }
+    Ok(true)
+}
+
+fn install_debian_packages(options: &SetupOptions) -> Result<()> {
     let needed = NEEDED.iter().chain(NEEDED_AT_NIGHT.iter().filter(|_| options.nightly));
     let missing: Vec<_> = needed.filter(|(_, files, _)| !is_installed(files)).collect();
     for (package, _, purpose) in &missing {
         println!("missing: {package}, for {purpose}");
     }
     if missing.is_empty() {
-        println!("all packages are installed");
+        println!("all Debian packages are installed");
     }
     if missing.is_empty() || options.dry_run {
-        return Ok(true);
+        return Ok(());
     }
     ensure!(Path::new("/usr/bin/apt-get").exists(), "cannot install the packages: this needs Debian 12");
     ensure!(nix::unistd::geteuid().is_root(), "cannot install the packages: run this command as root");
@@ -131,5 +147,5 @@ pub fn run(options: &SetupOptions) -> Result<bool> {
         let failed: Vec<&str> = names.iter().copied().filter(|name| !install(&[name])).collect();
         ensure!(failed.is_empty(), "apt-get cannot install {}; see above", failed.join(", "));
     }
-    Ok(true)
+    Ok(())
 }

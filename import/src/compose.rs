@@ -114,8 +114,9 @@ pub fn convert_compose(text: &str, input: &ComposeInput<'_>) -> Result<Converted
         definitions.extend(root.take(section).entries()?.into_iter().map(|(name, it)| ((section, name), it)));
     }
     let left_out = notes.into_iter().map(|(place, what)| (place, what.to_owned())).collect();
-    let others =
-        variables.get("COMPOSE_FILE").filter(|it| merged.len() == 1 && !file.ends_with(it.trim_start_matches("./")));
+    let is_other =
+        |it: &&str| merged.len() == 1 && !file.ends_with(it.trim_start_matches("./")) && !file.ends_with("-");
+    let others = variables.get("COMPOSE_FILE").filter(is_other);
     let to_do = Vec::from_iter(others.map(|it| format!("check that this is the right file: COMPOSE_FILE is {it}")));
     let (resources, secrets, passwords, names, data) = Default::default();
     let project = Project {

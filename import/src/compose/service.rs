@@ -109,7 +109,7 @@ impl Project<'_> {
                     file_directory(section).join(item.clone().take("source").text().or(item.text()).unwrap_or_default())
                 }
             };
-            for item in unique(node.take(section).items(), find_target) {
+            for item in self.select_items(service, node.take(section), find_target) {
                 if section == "volumes" {
                     self.read_volume(&mut it, item)
                 } else {
@@ -118,6 +118,10 @@ impl Project<'_> {
             }
         }
         self.read_lifecycle(&mut it, &mut node)?;
+        let find_target = |it: &Node| read_device(it.clone()).ok()?.split(':').take(2).last().map(str::to_owned);
+        for device in self.select_items(service, node.take("devices"), find_target) {
+            it.options.push(format!("--device={}", read_device(device)?));
+        }
         read_engine_options(&mut it, &mut node)?;
         self.leave_out_rest(service, node);
         self.names.insert(service.to_owned());
@@ -170,6 +174,16 @@ impl Project<'_> {
         it.table["operations"] = value(it.operations);
         it.table["env"] = dotted(env);
         it.table
+    }
+
+    /// Returns the last item for each target. Within one file, Compose can choose another, so those are named.
+    fn select_items<K: PartialEq>(&mut self, service: &str, list: Node, find: impl Fn(&Node) -> K) -> Vec<Node> {
+        let items = list.items();
+        let keys = Vec::from_iter(items.iter().map(|it| (find(it), &it.place.file)));
+        for at in (0..keys.len()).filter(|at| keys[at + 1..].contains(&keys[*at])) {
+            self.leave_out(&items[at], format!("an item of {service}: a later one has the same target"));
+        }
+        unique(items, find)
     }
 
     /// Returns the words of a command.
@@ -382,6 +396,9 @@ impl Project<'_> {
     fn read_health_check(&mut self, it: &mut Draft, mut health: Node) -> Result<()> {
         let (test, retries) = (health.take("test"), health.take("retries"));
         it.check = if let Value::Text(line) = test.value { vec!["CMD-SHELL".to_owned(), line] } else { test.texts()? };
+        if it.check.iter().any(|it| !SecretSource::find_all(it).is_empty()) {
+            return Err(health.error("the cluster would take a part of `test` for a secret"));
+        }
         // For docker, zero selects the default.
         let interval = read_duration(&health.take("interval"))?.filter(|it| !it.is_zero());
         let timeout = self.read_timeout(it, &mut health, "timeout", OPERATION_TIMEOUT)?;
@@ -438,8 +455,6 @@ fn read_engine_options(it: &mut Draft, node: &mut Node) -> Result<()> {
     }
     let before = |end: char| move |it: &String| it.split(end).next().map(str::to_owned);
     add("tmpfs", unique(node.take("tmpfs").texts()?, before(':')));
-    let devices = node.take("devices").items().into_iter().map(read_device).collect::<Result<Vec<_>>>()?;
-    add("device", unique(devices, |it| it.split(':').take(2).last().map(str::to_owned)));
     let mut take_pairs = |key| node.take(key).assignments()?.iter().map(Node::text).collect::<Result<Vec<_>>>();
     add("label", unique(take_pairs("labels")?, before('=')));
     add("sysctl", unique(take_pairs("sysctls")?, before('=')));

@@ -109,13 +109,16 @@ fn errors_have_their_line() {
         ("  image: b", "line 4: duplicate"),
         ("  env_file: none", "line 4: /srv/My.Shop/none: "),
         ("  env_file: bad", "line 4: line 2 of /srv/My.Shop/bad: a quote is not closed"),
+        ("  env_file: mac", "line 4: line 1 of /srv/My.Shop/mac: the lines end with CR"),
+        ("  healthcheck: {test: 'cat $${file:/key}'}", "line 4: the cluster would take a part of `test` for a secret"),
         ("  volumes: ['v:/v']", "line 4: the top-level `volumes` have no entry \"v\""),
         ("  depends_on: [b]", "line 4: there is no service b"),
         ("  extends: {service: b}", "line 4: `extends` is not supported"),
         ("  environment: ['A=$${file:/key}']", "line 2: the cluster would read a secret"),
     ] {
-        let found =
-            convert(&format!("services:\n a:\n  image: a\n{lines}"), &[("bad", "\nA='")]).unwrap_err().to_string();
+        let found = convert(&format!("services:\n a:\n  image: a\n{lines}"), &[("bad", "\nA='"), ("mac", "#\rA=1")])
+            .unwrap_err()
+            .to_string();
         assert!(found.starts_with(error), "{found}");
     }
 }

@@ -81,6 +81,7 @@ impl Variables {
         let (name, value) = line.split_once(['=', ':']).map_or((line, None), |it| (it.0, Some(it.1)));
         let name = name.trim();
         let value = match value.map(|it| (it, it.trim_start())) {
+            _ if line.trim_end().contains('\r') => return Err("the lines end with CR: convert them to LF".to_owned()),
             _ if name.starts_with('#') => None,
             _ if name.is_empty() || !name.chars().all(|it| it.is_alphanumeric() || "_.-[]".contains(it)) => {
                 return Err("expected NAME=VALUE".to_owned());

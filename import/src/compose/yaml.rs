@@ -66,8 +66,9 @@ impl Node {
         let has_merge_key = text.contains("<<:");
         let mut complete = |node: &mut Node| {
             node.place.file = file.cloned();
-            if has_merge_key && (node.has_tag("!reset") || node.has_tag("!override")) {
-                notes.push((node.place.clone(), "the side effects of a tag on `<<` in Compose: check this setting"));
+            let has_inner_tag = node.children().any(|it| it.1.tag.is_some());
+            if (has_merge_key || has_inner_tag) && (node.has_tag("!reset") || node.has_tag("!override")) {
+                notes.push((node.place.clone(), "what Compose makes of this tag with `<<` or other tags: check it"));
             }
             let source = node.offset.and_then(|at| text.get(at as usize..)).unwrap_or_default();
             if let (Value::Text(word), None) = (&mut node.value, &node.tag)

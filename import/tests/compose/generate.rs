@@ -96,9 +96,6 @@ const ITEMS: &[(&str, &str)] = &[
     ("configs", "site|{source: site, target: /etc/site}"),
 ];
 
-/// Parts of the items that replace each other.
-const SHARED_TARGETS: [&str; 5] = [":/data", ":/x|target: /x", "/dev/a", "/dev/d", "db_password"];
-
 const DEFINITIONS: [&str; 4] = [
     "volumes:\n  store:\n  old: {external: {name: shop_old}}\n  outer: {external: %}\n  named: {name: \"n-${TAG:-1}\", driver: local}\n",
     "secrets:\n  db_password: {file: ./one.txt}\n  db-password: {file: two.txt}\n  key: {file: /etc/key}\n",
@@ -224,13 +221,8 @@ impl Generator {
         for (key, items) in ITEMS {
             if self.one_in(3) {
                 let mut items = self.some(4, |it| it.pick(items));
-                // Which of two items for one target wins in a list of an override file depends on their forms.
-                let mut seen = Vec::new();
-                items.retain(|item| {
-                    let target = SHARED_TARGETS.iter().position(|it| it.split('|').any(|it| item.contains(it)));
-                    seen.push(target);
-                    file == 0 || target.is_none() || !seen[..seen.len() - 1].contains(&target)
-                });
+                // An item that is named excuses its whole list.
+                items.dedup();
                 lines.insert(key, self.fill(&format!("\n      - {}", items.join("\n      - ")), file));
             }
         }

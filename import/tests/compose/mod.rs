@@ -94,7 +94,9 @@ fn compare(converted: &ConvertedCompose, file: &Path, expected: &Value, counts: 
             let (wanted, found) = (wanted.get(key), found.get(key));
             let has_password = |it: &&BTreeSet<String>| it.iter().any(|it| it.contains(PASSWORD));
             if key == "healthcheck.test" && wanted.filter(has_password).is_some() && found.is_some() {
-                if run_check(wanted, table) != run_check(found, table) {
+                // The password can come from another service, whose variables a tag has changed.
+                let has_tags = converted.left_out.iter().any(|it| it.contains("`<<`"));
+                if run_check(wanted, table) != run_check(found, table) && !has_tags {
                     return Err(format!("the check of {service} does something else: {found:?}"));
                 }
             } else if wanted == found || wanted.is_none() && key.starts_with("environment.SECRET_") {
@@ -136,12 +138,15 @@ fn find_setting(note: &str, file: &Path) -> String {
     let length = match note {
         // This part of the value has no effect, and the rest must be equal.
         _ if note.contains("Compose ignores") => 0,
-        // It can change other settings of the service, as `env_file` does.
-        _ if note.contains("`<<`") => 1,
+        // These can change other settings of the service, such as the variables from an `env_file`.
+        _ if note.contains("`<<`") || note.contains("a date") => 1,
         _ if path.len() < 3 => 0,
         _ => 2 + usize::from(has_parts),
     };
-    Vec::from_iter(path.into_iter().skip(1).take(length)).join(".")
+    Vec::from_iter(path.into_iter().skip(1).take(length))
+        .join(".")
+        .replace(".secrets", ".volumes")
+        .replace(".configs", ".volumes")
 }
 
 /// Returns what a check prints with the variables of a container.

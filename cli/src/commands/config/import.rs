@@ -29,7 +29,7 @@ pub(super) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let text = read_text(&args.file)?;
     let is_yaml = args.file.extension().is_some_and(|it| it == "yaml" || it == "yml");
     let start = text.trim_start_matches('\u{feff}');
-    if is_yaml || start.starts_with('{') || start.lines().any(|it| it.starts_with("services:")) {
+    if is_yaml || start.starts_with('{') || start.split(['\n', '\r']).any(|it| it.starts_with("services:")) {
         import_compose(&text, args, context)
     } else if args.docker {
         Err(Failure::usage("--docker is only for compose files"))

@@ -81,7 +81,7 @@ const ITEMS: &[(&str, &str)] = &[
         "./data:/data|../up/:/data/|/srv/x:/x:ro|~/home:/home:rw,z|.:/app|/anonymous|store:/data|store:/store:nocopy,ro|\
          old:/old|outer:/outer|named:/named|./c:/c:cached|/p:/p:rshared,Z|{type: bind, source: ./b, target: /x, read_only: %}|\
          {type: volume, source: store, target: /long, volume: {nocopy: %}}|{type: tmpfs, target: /memory, read_only: %}|\
-         {type: bind, source: b, target: /b, bind: {selinux: z, propagation: slave, create_host_path: true}}|\
+         {type: bind, source: b, target: /b, bind: {selinux: z, propagation: shared, create_host_path: true}}|\
          {type: volume, target: /empty}",
     ),
     (

@@ -1,4 +1,4 @@
-//! Brings a service from `docker compose config` and its imported table into one form: texts by the name of the setting.
+//! Brings a service from `docker compose config` and its imported table into one form.
 
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};

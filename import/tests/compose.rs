@@ -1,6 +1,7 @@
 //! Compares the import of random compose projects with the real `docker compose config`. Each value must be equal, or a
 //! note must name its line. The same holds for the import of that program's output.
 #![expect(clippy::disallowed_methods, clippy::disallowed_types, reason = "the test runs Compose on files")]
+#![expect(clippy::unwrap_used, clippy::print_stdout, reason = "these are parts of a test")]
 
 mod generate;
 mod values;

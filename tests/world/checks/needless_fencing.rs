@@ -3,7 +3,7 @@
 
 use super::{Verdict, Violation};
 use resource_agents::Exit;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Resource to stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,8 +21,8 @@ pub(crate) enum StopTarget {
 /// Failed stops, by the id of the daemon process that tried them.
 #[derive(Debug, Default)]
 pub(crate) struct FailedStops {
-    /// Failed stops after which no agent has checked the service yet.
-    unseen: BTreeSet<(u64, StopTarget)>,
+    /// Failed stops after which no agent has checked the service yet, and whether the second stop has succeeded.
+    unseen: BTreeMap<(u64, StopTarget), bool>,
     /// Daemons that could not stop a service, so that fencing is justified.
     called_for: BTreeSet<u64>,
 }
@@ -30,16 +30,17 @@ pub(crate) struct FailedStops {
 impl FailedStops {
     /// Records the result of a stop.
     pub(crate) fn record_stop(&mut self, run_id: u64, what: StopTarget, exit: &Exit) {
-        if *exit == Exit::Code(0) {
-            self.unseen.remove(&(run_id, what));
-        } else {
-            self.unseen.insert((run_id, what));
+        if *exit != Exit::Code(0) {
+            self.unseen.insert((run_id, what), false);
+        } else if self.unseen.remove(&(run_id, what)) == Some(false) {
+            // After a kill, a stop may succeed without any effect. So the check still decides.
+            self.unseen.insert((run_id, what), true);
         }
     }
 
     /// Records the real result of a status check. Returns `true` if this is the first check after a failed stop.
     pub(crate) fn record_status(&mut self, run_id: u64, what: StopTarget, exit: &Exit) -> bool {
-        let after_stop = self.unseen.remove(&(run_id, what));
+        let after_stop = self.unseen.remove(&(run_id, what)).is_some();
         if after_stop && *exit != Exit::Code(7) {
             self.called_for.insert(run_id);
         }

@@ -153,7 +153,11 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
     /// Returns the rules for a stop. Only a service that has not failed gets more time than its timeout. With
     /// `on-fail = "block"`, the operator wants to see what a failed stop has left.
     fn stop_policy(&self, stop: &Operation, at: ResourceIx, history: Option<&History>) -> StopPolicy {
-        let is_planned = self.situation.quorum.quorate && history.is_some_and(|it| it.activity() == Activity::Active);
+        // This stop fences a guest, whose services are down until it ends.
+        let is_lost = |guest: &NodeId| self.facts.node_named(guest.as_str()).is_some_and(|it| self.facts[it].unclean);
+        let fences = self.situation.cib.config.guests().any(|(guest, host)| *host == stop.resource && is_lost(guest));
+        let is_healthy = history.is_some_and(|it| it.activity() == Activity::Active);
+        let is_planned = self.situation.quorum.quorate && is_healthy && !fences;
         let planned = is_planned.then(|| StopPolicy::planned(&stop.agent, stop.timeout));
         let on_fail = operation::options(self.facts, at, OperationName::Stop.as_str(), 0).on_fail;
         StopPolicy { may_kill: on_fail.is_none_or(|it| it == OnFail::Fence), ..planned.unwrap_or_default() }

@@ -6,7 +6,6 @@ use api::{HostReport, join_names};
 use client::{Client, Failure, Output};
 use config::{Config, Container, Mount, NodeId, ResourceId};
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// Time between two reports of a pull.
@@ -146,20 +145,15 @@ fn pull<'c>(client: &mut Client, query: &ImageQuery, nodes: &[&'c NodeId], state
 
 /// Fails if an image keeps data in a directory without a mount. Each start would get a new, empty volume for it.
 fn check_volumes(name: &ResourceId, container: &Container, states: &States<'_>) -> Result<(), Failure> {
-    let overlaps = |one: &str, other: &str| Path::new(one).starts_with(other) || Path::new(other).starts_with(one);
-    let is_provided = |volume: &&String| {
-        container.mounts.iter().any(|it| overlaps(volume, Mount::parse(it).target))
-            || container.options.iter().any(|it| it.contains(volume.as_str()))
-    };
     for state in states.values().flatten() {
         if let ImageState::Present { volumes, .. } = state
-            && let Some(volume) = volumes.iter().find(|it| !is_provided(it))
+            && let Some(volume) = container.unmounted_volume(volumes)
         {
             let hint = format!(
-                "add a directory to `mounts` of {name}; if the data may be lost, add {volume:?} to `mounts` and to \
-                 `disposable-mounts`"
+                "add \"DIRECTORY:{volume}\" to `mounts` of {name}; if the data may be lost, add {volume:?} to `mounts` \
+                 and to `disposable-mounts`"
             );
-            let why = format!("its image keeps data in {volume}, and nothing is mounted there");
+            let why = format!("its image keeps data in {volume}, and nothing is mounted at exactly this path");
             return Err(Failure::refused(format!("nothing was changed: {name} would lose data at each start"))
                 .because(why)
                 .hint(hint));

@@ -11,8 +11,10 @@ impl Config {
     /// [chain](crate::written::Configuration::chain).
     #[must_use]
     pub fn bans(&self, around: &[&Resource], node: &NodeId) -> bool {
+        let host = self.nodes.get(node);
         self.written.constraints.locations.iter().any(|it| {
-            matches!(&it.preference, LocationPreference::Node(it) if it.node == node.as_str() && it.score.is_never())
+            (matches!(&it.preference, LocationPreference::Node(it) if it.node == node.as_str() && it.score.is_never())
+                || host.is_some_and(|host| it.withholds(host)))
                 && it.role.is_none()
                 && certainly_applies(&it.subject, around)
         })
@@ -44,7 +46,8 @@ impl Config {
                 && !matches!(&location.subject, LocationSubject::Resource(name) if is_about_other(name))
         };
         let is_open = |node: &&NodeId| {
-            self.properties.symmetric_cluster || self.written.constraints.locations.iter().any(|it| may_allow(it, node))
+            let mut written = self.written.constraints.locations.iter().filter(|it| it.id != crate::NOT_GIVEN);
+            self.properties.symmetric_cluster || written.any(|it| may_allow(it, node))
         };
         let hosts = self.nodes.values().filter(|it| !it.is_vote_only()).map(|it| &it.name);
         hosts.filter(is_open).filter(|node| !self.bans(&around, node)).collect()

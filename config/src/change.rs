@@ -46,6 +46,36 @@ pub fn diff(old: &Config, new: &Config) -> Vec<String> {
     sentences
 }
 
+/// Returns the changes from `base` to `active` that `next` would undo or overwrite, as sentences of [`diff`].
+#[must_use]
+pub fn overwritten_changes(base: &Config, active: &Config, next: &Config) -> Vec<String> {
+    let [base, active, next] = [base, active, next].map(|it| collect_facts(it).0);
+    let mut sentences = Vec::new();
+    for key in BTreeSet::from_iter(base.keys().chain(active.keys())) {
+        let subject = shorten(&key.1, MAX_SUBJECT);
+        match (base.get(key), active.get(key), next.get(key)) {
+            (None, now, later) if now != later => sentences.push(format!("{subject}: added")),
+            (Some(_), None, Some(_)) => sentences.push(format!("{subject}: removed")),
+            (Some(before), Some(now), later) => {
+                let is_lost = |name: &String| later.is_none_or(|it| it.get(name) != now.get(name));
+                let [mut before, mut now] = [before.clone(), now.clone()];
+                [&mut before, &mut now].into_iter().for_each(|it| it.retain(|name, _| is_lost(name)));
+                diff_fields(&subject, &before, &now, &mut sentences);
+            }
+            _ => {}
+        }
+    }
+    sentences
+}
+
+/// Returns a sentence of [`diff`] without the values of a parameter or variable.
+#[must_use]
+pub fn without_values(sentence: &str) -> String {
+    let start = [" params.", " env."].iter().filter_map(|it| sentence.find(it)).min();
+    let end = start.and_then(|at| Some(at + 1 + sentence[at + 1..].find(' ')?));
+    end.map_or_else(|| sentence.to_owned(), |end| format!("{} changed", &sentence[..end]))
+}
+
 /// Returns the sentence of [`diff`] for a resource with a new name.
 #[must_use]
 pub fn describe_rename(old: &str, new: &str) -> String {
@@ -119,7 +149,7 @@ fn is_secret_value(field: &str, value: Option<&String>) -> bool {
     // Meta attributes have no prefix, and `token` is a timeout.
     // An operation may precede the name, and a rule or score may follow it.
     let name = field.split_once("params.").or(field.split_once('.')).map_or(field, |(_, name)| name);
-    let is_secret = field.starts_with("env.") || name.split(' ').any(is_secret) && field != "token";
+    let is_secret = name.split(' ').any(is_secret) && field != "token";
     is_secret && value.is_some_and(|value| !SecretSource::is_reference(value))
 }
 

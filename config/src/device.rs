@@ -79,6 +79,9 @@ pub struct Device {
     /// `true` if a lock-out by this device is enough for a failover, although the node keeps running.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub accepts_lock_out_only: bool,
+    /// `true` if the agent may show its secrets in the process list.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub accepts_visible_secrets: bool,
 }
 
 /// Action that the cluster requests from a fence agent.
@@ -151,6 +154,7 @@ impl Device {
             call_limit: 1,
             actions: BTreeMap::new(),
             accepts_lock_out_only: false,
+            accepts_visible_secrets: false,
         }
     }
 

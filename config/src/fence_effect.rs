@@ -15,6 +15,9 @@ pub const ACCEPT_PAUSE_RISK: &str = "accept_pause_risk";
 /// Option with which a device that only locks nodes out accepts that their services keep running.
 pub const ACCEPT_LOCK_OUT_ONLY: &str = "accept-lock-out-only";
 
+/// Option of a device whose agent may show its secrets in the process list.
+pub const ACCEPT_VISIBLE_SECRETS: &str = "accept-visible-secrets";
+
 /// Public agents, without `fence_`, that lock a node out of a disk or a port. Others show this in their metadata.
 const LOCK_OUT_AGENTS: &str = "brocade cisco_mds compute ifmib mpath sanbox2 scsi";
 

@@ -5,6 +5,7 @@ use croner::{Cron, CronError};
 use jiff::Timestamp;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
@@ -21,6 +22,9 @@ pub struct Job {
     pub with: ResourceId,
     /// User that runs the command; `None` for the user of the daemon.
     pub user: Option<String>,
+    /// Environment variables of the command.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub env: BTreeMap<String, String>,
     /// Time after which the command is killed.
     pub timeout: Duration,
 }

@@ -22,9 +22,11 @@ mod device;
 mod duration;
 mod fence_effect;
 mod given;
+mod given_nodes;
 mod id;
 mod job;
 mod link;
+mod masked_file;
 mod meta;
 mod mount;
 mod nearest;
@@ -37,6 +39,7 @@ mod overrides;
 pub mod pacemaker_value;
 mod parse;
 mod position;
+mod private;
 mod problem;
 mod property;
 mod quorum;
@@ -64,7 +67,7 @@ pub use agent::{
 };
 pub use alert::{Alert, AlertKind, AlertProgram, WEBHOOK_COMMAND};
 pub use arbiter::{Algorithm, Arbiter, format_fingerprint, parse_fingerprint};
-pub use change::{describe_rename, diff};
+pub use change::{describe_rename, diff, overwritten_changes, without_values};
 pub use check::moved_address;
 pub use check_url::CheckUrl;
 pub use claim::Claim;
@@ -77,11 +80,13 @@ pub use constraint::{
 pub use cycle::strong_components;
 pub use device::{ActionOptions, Confirm, Device, DeviceAction, Level, MAX_CALLS, NO_PLUG, SBD, WATCHDOG};
 pub use duration::{DurationError, format_duration, parse_duration, to_millis};
-pub use fence_effect::{ACCEPT_LOCK_OUT_ONLY, ACCEPT_PAUSE_RISK, describe_pause_risk};
+pub use fence_effect::{ACCEPT_LOCK_OUT_ONLY, ACCEPT_PAUSE_RISK, ACCEPT_VISIBLE_SECRETS, describe_pause_risk};
 pub use given::{OptionError, OptionTable, ParsedOption};
+pub use given_nodes::NOT_GIVEN;
 pub use id::{AlertId, DeviceId, JobId, MAX_NAME, NameError, NodeId, ResourceId, SecretId};
 pub use job::{Job, Schedule};
 pub use link::LinkMode;
+pub use masked_file::{is_masked, mask_own_file, mask_secrets, refer_to_secrets};
 pub use meta::{MetaAttributes, MultipleActive, Requires, RollOutFailure};
 pub use mount::Mount;
 pub use nearest::nearest_name;
@@ -93,6 +98,7 @@ pub use outlet::Outlet;
 pub use overrides::{NodeMode, Overrides, PlannedMove, Protection, TargetRole, Ticket};
 pub use parse::{MAX_FILE, ParsedFile, parse, parse_stored, replace_parts, replicated};
 pub use position::Parameter;
+pub use private::{is_private, private_assignment};
 pub use problem::{Problem, Severity};
 pub use property::{
     FencingAction, FencingReaction, HealthStrategy, NoQuorumPolicy, PlacementStrategy, Properties, PropertyOptions,
@@ -105,7 +111,7 @@ pub use replica::REPLICA;
 pub use reservation_key::{FENCE_SCSI, corosync_key};
 pub use role::Role;
 pub use score::Score;
-pub use secret::{is_masked, is_secret, mask_line, mask_own_file, mask_secrets, secrets_in_line, url_secret};
+pub use secret::{is_secret, mask_line, secrets_in_line, url_secret};
 pub use secret_source::{SecretSource, SourceError};
 pub use stored_secret::{
     MAX_SECRET, SecretUser, SecretValue, SecretValues, is_secret_file, secrets_in_sets, secrets_named,

@@ -9,6 +9,9 @@ const HOST_DIRECTORIES: [&str; 5] = ["/dev", "/proc", "/sys", "/run", "/var/run"
 /// Directories with the programs and settings of a host.
 const SYSTEM_DIRECTORIES: [&str; 3] = ["/etc", "/usr", "/lib"];
 
+/// Option of a file system in memory.
+const IN_MEMORY: &str = "type=tmpfs";
+
 /// An entry of `mounts`: `[SOURCE:]TARGET[:OPTIONS]`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mount<'a> {
@@ -33,11 +36,31 @@ impl<'a> Mount<'a> {
         Mount { source: Some(source), target, options }
     }
 
-    /// Returns the mount in the value of the engine option `--mount`, unless it is in memory.
-    pub(crate) fn parse_long(text: &'a str) -> Option<Mount<'a>> {
+    /// Returns the mounts in options of an engine, each with the index of its option.
+    pub(crate) fn in_options(options: &[&'a str]) -> Vec<(usize, Mount<'a>)> {
+        let find = |(at, option): (usize, &&'a str)| {
+            let next = options.get(at + 1).copied().unwrap_or_default();
+            let mount = match option.split_once(['=', ' ']).unwrap_or((option, next)) {
+                ("-v" | "--volume", value) => Mount::parse(value),
+                ("--mount", value) => Mount::parse_long(value)?,
+                ("--tmpfs", value) => Mount { source: None, target: value.split(':').next()?, options: IN_MEMORY },
+                _ => return None,
+            };
+            Some((at, mount))
+        };
+        options.iter().enumerate().filter_map(find).collect()
+    }
+
+    /// Returns `true` for a file system in memory.
+    pub(crate) fn is_in_memory(self) -> bool {
+        self.options.split(',').any(|it| it == IN_MEMORY)
+    }
+
+    /// Returns the mount in the value of the engine option `--mount`.
+    fn parse_long(text: &'a str) -> Option<Mount<'a>> {
         let get = |names: &[&str]| text.split(',').filter_map(|it| it.split_once('=')).find(|it| names.contains(&it.0));
         let (source, target) = (get(&["source", "src"]).map(|it| it.1), get(&["target", "destination", "dst"])?.1);
-        get(&["type"]).is_none_or(|it| it.1 != "tmpfs").then_some(Mount { source, target, options: text })
+        Some(Mount { source, target, options: text })
     }
 
     /// Returns the source, if it is a reference to a secret.
@@ -55,7 +78,47 @@ impl<'a> Mount<'a> {
     }
 }
 
+impl crate::Container {
+    /// Returns the first `VOLUME` of its image whose data each start would lose. Only a mount at exactly its path keeps
+    /// the engine from creating a new volume.
+    pub fn unmounted_volume<'v>(&self, volumes: impl IntoIterator<Item = &'v String>) -> Option<&'v String> {
+        let options = Mount::in_options(&Vec::from_iter(self.options.iter().map(String::as_str)));
+        let mounts =
+            Vec::from_iter(self.mounts.iter().map(|it| Mount::parse(it)).chain(options.into_iter().map(|it| it.1)));
+        let has_option = |start: &str| self.options.iter().any(|it| it.starts_with(start));
+        let keeps = |volume: &Path, target: &str| {
+            volume == Path::new(target) || has_option("--image-volume=ignore") && volume.starts_with(target)
+        };
+        let is_lost = |volume: &&String| !mounts.iter().any(|it| keeps(&Path::new("/").join(volume), it.target));
+        volumes.into_iter().find(is_lost).filter(|_| !has_option("--volumes-from"))
+    }
+}
+
 /// Returns `true` if a path is `parent` or lies below it.
 pub(crate) fn is_within(path: &str, parent: &str) -> bool {
     Path::new(path).starts_with(parent) && !path.split('/').any(|it| it == "..")
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::Container;
+
+    #[test]
+    fn only_a_mount_at_its_path_keeps_the_data_of_a_volume() {
+        let volume = ["/var/lib/db/data".to_owned()];
+        for (mount, option, is_kept) in [
+            ("/srv:/var/lib/db/data/", "", true),
+            ("/srv:/var/lib/db", "", false),
+            ("/srv:/var/lib/db", "--image-volume=ignore", true),
+            ("/srv:/srv", "--image-volume=ignore", false),
+            ("/srv:/var/lib/db/data/base", "", false),
+            ("/srv:/srv", "--env=DATA=/var/lib/db/data", false),
+            ("/srv:/srv", "--mount=type=bind,src=/srv,dst=/var/lib/db/data", true),
+            ("/srv:/srv", "--tmpfs=/var/lib/db/data:size=1m", true),
+        ] {
+            let container =
+                Container { mounts: vec![mount.into()], options: vec![option.into()], ..Container::default() };
+            assert_eq!(container.unmounted_volume(&volume).is_none(), is_kept, "{mount} {option}");
+        }
+    }
 }

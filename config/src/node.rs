@@ -20,6 +20,9 @@ pub struct Node {
     /// Resource that runs this remote node as a guest: a virtual machine or a system container.
     #[serde(default)]
     pub guest_of: Option<ResourceId>,
+    /// `true` if this remote node may run resources that were not given to it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_all_resources: bool,
     /// Node attributes set by the operator, for use in rules.
     pub attributes: BTreeMap<String, String>,
     /// `true` if the node runs no resources (default false). `paceline node standby` has the same effect.
@@ -63,6 +66,12 @@ impl Node {
     #[must_use]
     pub fn needs_fence_device(&self) -> bool {
         !self.is_vote_only() && self.guest_of.is_none()
+    }
+
+    /// Returns `true` for a node that runs, probes and knows only the resources that are given to it.
+    #[must_use]
+    pub fn is_restricted(&self) -> bool {
+        self.is_remote() && !self.has_all_resources
     }
 
     /// Returns `true` for a remote node, which is not part of the ring.

@@ -58,8 +58,6 @@ pub(crate) enum ValueKind {
     Texts { max: usize },
     /// A table of strings, numbers and booleans with any keys.
     Values,
-    /// Like `Values`, but a value can have references to secrets as its parts.
-    Variables,
     /// A list of strings, which may be empty.
     Words,
     /// A table of node names and scores.

@@ -17,6 +17,7 @@ mod implied_bans;
 mod interleave;
 mod job;
 mod level;
+mod lossy;
 mod names;
 mod node;
 mod parameter;
@@ -87,6 +88,7 @@ fn parse_and_check(text: &str, is_stored: bool) -> ParsedFile {
     password::report_written(root.get_ref(), &mut report);
     database::expand(root.get_mut(), &mut report);
     let draft = ConfigDraft::read(root.get_ref(), &mut report);
+    password::report_references(&[], root.get_ref(), &draft.config, &mut report);
     check::check(&draft.config, &draft.spots, &mut report);
     let choices = text.lines().filter_map(OldChoice::from_comment).collect();
     let leftovers = Leftovers { choices, problems: std::mem::take(&mut report.tolerated) };
@@ -123,7 +125,12 @@ impl ConfigDraft {
         replace_parts(&mut written.constraints, &written.resources);
         written.constraints.locations.extend(implied_bans::for_guests(&nodes));
         written.constraints.locations.extend(implied_bans::for_databases(&nodes, &written.resources));
+        // Clones that all run on the members alone have the same nodes.
+        let (mut withheld, is_any_given) = crate::given_nodes::ban_others(&written, &nodes);
+        written.constraints.locations.extend(withheld.drain(..if is_any_given { withheld.len() } else { 0 }));
         interleave::limit_default(&mut written, &nodes);
+        written.constraints.locations.extend(withheld);
+        lossy::report_agents(&file, &written.resources, report);
         written.fencing_levels = shared.into_iter().map(|level| level.value).collect();
         let config = Config {
             cluster,

@@ -131,7 +131,7 @@ pub(crate) fn describe_kind(kind: ValueKind) -> String {
         ValueKind::Names(noun) => format!("list of names of {}s", noun_name(noun)),
         ValueKind::Words => "list of texts".to_owned(),
         ValueKind::Texts { max } => format!("list of 1 to {max} texts"),
-        ValueKind::Values | ValueKind::Variables => "table of texts, numbers and booleans".to_owned(),
+        ValueKind::Values => "table of texts, numbers and booleans".to_owned(),
         ValueKind::Scores => "table of nodes and scores".to_owned(),
         ValueKind::Lists => "table of lists of names".to_owned(),
         ValueKind::Levels => "list of lists of names of fence devices".to_owned(),

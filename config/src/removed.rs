@@ -69,6 +69,8 @@ impl Config {
         let removed = before.resources.iter().filter(|(name, _)| names.contains(name.as_str()));
         whole.resources.extend(removed.map(|(name, resource)| (name.clone(), resource.clone())));
         whole.written.add_removed(&before.written, &names);
+        let bans = crate::given_nodes::bans_of_removed(&before.written, &whole.written, &names);
+        whole.written.constraints.locations.extend(bans);
         whole
     }
 }
@@ -147,7 +149,7 @@ impl Configuration {
 }
 
 impl Resource {
-    fn primitives(&self) -> Vec<&Resource> {
+    pub(crate) fn primitives(&self) -> Vec<&Resource> {
         self.with_contents().into_iter().filter(|part| matches!(part.kind, ResourceKind::Primitive(_))).collect()
     }
 

@@ -1,16 +1,17 @@
-//! Finds secrets: by the names of parameters, in URLs, command lines and HTTP headers, and everything under `env`. All
-//! functions that mask output use this module.
+//! Finds passwords: by the names of parameters, in URLs, command lines and HTTP headers. No output shows them, not even
+//! to an admin. `private.rs` decides what other readers do not get.
 
-use crate::secret_source::SecretSource;
 use std::ops::Range;
-use toml::Spanned;
-use toml::de::{DeTable, DeValue};
 
 /// Parts of the names of secret parameters.
-const SECRET_WORDS: [&str; 16] = [
+const SECRET_WORDS: [&str; 20] = [
+    "auth_key",
     "authorization",
     "bearer",
     "cookie",
+    "dbpass",
+    "encryption_key",
+    "pwd",
     "passw",
     "passphrase",
     "secret",
@@ -27,8 +28,8 @@ const SECRET_WORDS: [&str; 16] = [
 ];
 
 /// Bytes that no text contains. They mark the bytes of secrets.
-const TEXT_MARK: u8 = 0xff;
-const NUMBER_MARK: u8 = 0xfe;
+pub(crate) const TEXT_MARK: u8 = 0xff;
+pub(crate) const NUMBER_MARK: u8 = 0xfe;
 
 /// Endings of names of parameters that refer to the location of a secret and are not secret themselves.
 const LOCATION_SUFFIXES: [&str; 4] = ["script", "file", "path", "dir"];
@@ -37,8 +38,9 @@ const LOCATION_SUFFIXES: [&str; 4] = ["script", "file", "path", "dir"];
 #[must_use]
 pub fn is_secret(name: &str) -> bool {
     let name = name.to_ascii_lowercase().replace('-', "_");
-    let is_pass =
-        ["pass", "dsn"].iter().any(|end| name.strip_suffix(end).is_some_and(|it| it.is_empty() || it.ends_with('_')));
+    let is_pass = ["pass", "pw", "dsn"]
+        .iter()
+        .any(|end| name.strip_suffix(end).is_some_and(|it| it.is_empty() || it.ends_with('_')));
     !LOCATION_SUFFIXES.iter().any(|end| name.ends_with(end))
         && (is_pass || SECRET_WORDS.iter().any(|word| name.contains(word)))
 }
@@ -46,7 +48,7 @@ pub fn is_secret(name: &str) -> bool {
 /// Returns `true` if a parameter certainly has a password in clear. [`is_secret`] hides more, to be safe.
 pub(crate) fn is_password(name: &str, value: &str) -> bool {
     let name = name.to_ascii_lowercase().replace('-', "_");
-    let ends = ["password", "passwd", "passphrase", "pass", "secret", "token", "cookie", "community", "key"];
+    let ends = ["password", "passwd", "passphrase", "pass", "pw", "secret", "token", "cookie", "community", "key"];
     let is_named = is_secret(&name) && ends.iter().any(|end| name.ends_with(end));
     let found = if is_named { Some(value) } else { value.find("://").and_then(|at| url_password(&value[at..])) };
     let is_switch = |it: &str| ["yes", "no", "true", "false", "0", "1"].contains(&&*it.to_ascii_lowercase());
@@ -149,7 +151,7 @@ pub fn mask_line(text: &str) -> String {
 }
 
 /// Replaces each run of marks by a mask that does not show its length.
-fn replace_marks(marked: &[u8]) -> String {
+pub(crate) fn replace_marks(marked: &[u8]) -> String {
     let runs = marked.chunk_by(|one, next| one == next).flat_map(|run| match run[0] {
         TEXT_MARK => b"***",
         // A masked number becomes a string, so that the file stays valid.
@@ -166,149 +168,16 @@ pub fn url_secret(url: &str) -> Option<&str> {
     Some(path).filter(|path| !path.is_empty())
 }
 
-/// Returns a cluster file with `***` instead of each line of a secret. The text may contain errors.
-#[must_use]
-pub fn mask_secrets(text: &str) -> String {
-    replace_marks(&mark_secrets(text))
-}
-
-/// Like [`mask_secrets`], but keeps all positions, and thus shows lengths. Only for a file that the user can read.
-#[must_use]
-pub fn mask_own_file(text: &str) -> String {
-    replace_marks(&Vec::from_iter(mark_secrets(text).into_iter().map(|it| if it >= NUMBER_MARK { b'*' } else { it })))
-}
-
-fn mark_secrets(text: &str) -> Vec<u8> {
-    let mut marked = text.as_bytes().to_vec();
-    let mut secrets = secrets_in_file(text);
-    for comment in text.lines().filter(|line| line.trim_start().starts_with('#')) {
-        let (mut found, start) = (Vec::new(), range_of(text, comment).start);
-        find_in_broken_file(comment, &mut found);
-        secrets.texts.extend(found.into_iter().map(|it| start + it.start..start + it.end));
-    }
-    for secret in secrets.texts {
-        marked[secret].iter_mut().filter(|byte| **byte != b'\n').for_each(|byte| *byte = TEXT_MARK);
-    }
-    secrets.numbers.into_iter().for_each(|number| marked[number].fill(NUMBER_MARK));
-    marked
-}
-
-/// Returns `true` if a cluster file is masked. Applying it would replace the passwords by asterisks.
-#[must_use]
-pub fn is_masked(text: &str) -> bool {
-    let is_stars = |secret: Range<usize>| {
-        let secret = &text[secret];
-        secret.contains('*') && secret.bytes().all(|byte| matches!(byte, b'*' | b'\n'))
-    };
-    text.contains('*') && secrets_in_file(text).texts.into_iter().any(is_stars)
-}
-
-/// Byte ranges of the secret values in a cluster file.
-#[derive(Default)]
-struct Secrets {
-    texts: Vec<Range<usize>>,
-    numbers: Vec<Range<usize>>,
-}
-
-fn secrets_in_file(text: &str) -> Secrets {
-    let mut secrets = Secrets::default();
-    match DeTable::parse(text) {
-        Ok(table) => find_in_table(text, &[], table.get_ref(), &mut secrets),
-        Err(_) => find_in_broken_file(text, &mut secrets.texts),
-    }
-    secrets
-}
-
-/// Collects the secrets of the table at `path`.
-fn find_in_table(text: &str, path: &[&str], table: &DeTable<'_>, secrets: &mut Secrets) {
-    for (key, value) in table {
-        find_in_value(text, &[path, &[key.get_ref().as_ref()]].concat(), value, secrets);
-    }
-}
-
-/// Collects the secrets of the value at `path`.
-fn find_in_value(text: &str, path: &[&str], value: &Spanned<DeValue<'_>>, secrets: &mut Secrets) {
-    // `env` of a resource, template or alert, whose name may be `env` as well.
-    let is_env = path.get(2) == Some(&"env");
-    let is_secret = path.last().is_some_and(|name| is_secret(name)) && path != ["cluster", "token"];
-    match value.get_ref() {
-        DeValue::Table(table) => find_in_table(text, path, table, secrets),
-        DeValue::Array(items) => items.iter().for_each(|item| find_in_value(text, path, item, secrets)),
-        DeValue::String(_) => {
-            let range = value_range(text, value.span().start);
-            let shown = &text[range.clone()];
-            if (is_secret || is_env) && !SecretSource::is_reference(shown) {
-                secrets.texts.push(range);
-            } else {
-                let path = url_secret(shown).filter(|_| path.last() == Some(&"recipients"));
-                secrets.texts.extend(path.into_iter().chain(secrets_in_line(shown)).map(|part| range_of(text, part)));
-            }
-        }
-        DeValue::Integer(_) | DeValue::Float(_) if is_secret || is_env => secrets.numbers.push(value.span()),
-        _ => {}
-    }
-}
-
 /// Returns the byte range of `part` in `text`.
-fn range_of(text: &str, part: &str) -> Range<usize> {
+pub(crate) fn range_of(text: &str, part: &str) -> Range<usize> {
     let start = part.as_ptr().addr() - text.as_ptr().addr();
     start..start + part.len()
 }
 
-/// Collects the secrets of a file with syntax errors. Masks too much rather than too little.
-fn find_in_broken_file(text: &str, secrets: &mut Vec<Range<usize>>) {
-    let (mut last, mut is_env) = (0, false);
-    for (at, _) in text.match_indices('=') {
-        let key = text[..at].trim_end_matches([' ', '\t', '"', '\'']);
-        let name = key.rfind(|c: char| !c.is_ascii_alphanumeric() && !matches!(c, '-' | '_'));
-        let name = &key[name.map_or(0, |end| end + key[end..].chars().next().map_or(1, char::len_utf8))..];
-        // From `env` to the end of the table, all values are masked.
-        let since = &text[last..at];
-        is_env = match since.rfind("\n[") {
-            Some(header) => since[header..].contains("env"),
-            None => is_env || since.contains("env"),
-        };
-        last = at;
-        let start = at + 1 + text[at + 1..].len() - text[at + 1..].trim_start_matches([' ', '\t']).len();
-        let value = match text[start..].find(']') {
-            Some(end) if name == "recipients" => start..start + end,
-            _ => value_range(text, start),
-        };
-        let shown = &text[value.clone()];
-        if SecretSource::is_reference(shown) {
-            continue;
-        }
-        if is_secret(name) || name == "recipients" || is_env && !shown.starts_with('{') {
-            secrets.push(value);
-        } else {
-            secrets.extend(secrets_in_line(shown).into_iter().map(|part| range_of(text, part)));
-        }
-    }
-}
-
-/// Returns the byte range of the value that begins at `start`, without its quotes.
-fn value_range(text: &str, start: usize) -> Range<usize> {
-    let rest = &text[start..];
-    let Some(quote) = ["\"\"\"", "'''", "\"", "'"].into_iter().find(|quote| rest.starts_with(quote)) else {
-        // Inside a command line, the value ends at a space or at the closing quote of the command line.
-        return start..start + rest.find([',', '}', '\n', ' ', '"', '\'']).unwrap_or(rest.len());
-    };
-    let inside = start + quote.len();
-    let escapes = quote.starts_with('"');
-    let mut escaped = false;
-    for (at, c) in text[inside..].char_indices() {
-        // Without a closing quote, the value ends with its line.
-        if !escaped && text[inside + at..].starts_with(quote) || quote.len() == 1 && c == '\n' {
-            return inside..inside + at;
-        }
-        escaped = escapes && c == '\\' && !escaped;
-    }
-    inside..text.len()
-}
-
 #[cfg(test)]
 mod tests {
-    use super::{is_masked, is_secret, mask_line, mask_own_file, mask_secrets, secrets_in_line};
+    use super::{is_secret, mask_line, secrets_in_line};
+    use crate::{is_masked, mask_own_file, mask_secrets};
 
     #[test]
     fn secrets_are_found_in_command_lines() {

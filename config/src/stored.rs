@@ -6,19 +6,21 @@
 
 mod early_names;
 mod fencing_risks;
+mod remote_nodes;
 #[cfg(test)]
 mod tests;
 
-use crate::{Config, DeviceId, ParsedFile, Severity, parse, parse_stored};
+use crate::{Config, DeviceId, NodeId, ParsedFile, Severity, parse, parse_stored};
 use serde::{Deserialize, Serialize};
 use std::fmt;
-use toml_edit::{DocumentMut, Item, TableLike};
+use toml_edit::{DocumentMut, Item, TableLike, value};
 
 /// Changes a cluster file so that it keeps its meaning, and returns what an operator should know about.
 type Step = fn(&mut DocumentMut) -> Vec<OldChoice>;
 
 /// Steps in their order, each with the format that it reads and the one that it writes.
-const STEPS: [(u8, u8, Step); 2] = [(7, 7, early_names::migrate_file), (7, 8, fencing_risks::migrate_file)];
+const STEPS: [(u8, u8, Step); 3] =
+    [(7, 7, early_names::migrate_file), (7, 8, fencing_risks::migrate_file), (7, 8, remote_nodes::migrate_file)];
 
 /// Target of a migration that runs all steps.
 pub const PRESENT: u8 = u8::MAX;
@@ -33,6 +35,8 @@ pub enum OldChoice {
     PauseRisk(DeviceId),
     /// A device has got `accept-lock-out-only = true`.
     LockOutOnly(DeviceId),
+    /// A remote node has got `all-resources = true`.
+    AllResources(NodeId),
     /// A setting that no longer exists was removed, with its description.
     Removed(String),
 }
@@ -42,6 +46,7 @@ impl fmt::Display for OldChoice {
         match self {
             OldChoice::PauseRisk(device) => write!(f, "accept_pause_risk {device}"),
             OldChoice::LockOutOnly(device) => write!(f, "accept-lock-out-only {device}"),
+            OldChoice::AllResources(node) => write!(f, "all-resources {node}"),
             OldChoice::Removed(setting) => write!(f, "removed {setting}"),
         }
     }
@@ -59,6 +64,7 @@ impl OldChoice {
         match line.strip_prefix(COMMENT.0)?.strip_suffix(COMMENT.1)?.split_once(' ')? {
             ("accept_pause_risk", device) => device.parse().ok().map(OldChoice::PauseRisk),
             ("accept-lock-out-only", device) => device.parse().ok().map(OldChoice::LockOutOnly),
+            ("all-resources", node) => node.parse().ok().map(OldChoice::AllResources),
             ("removed", setting) => Some(OldChoice::Removed(setting.to_owned())),
             _ => None,
         }
@@ -83,6 +89,14 @@ pub fn migrate(text: &str, from: u8, to: u8) -> String {
     let choices = Vec::from_iter(steps.flat_map(|(.., step)| step(&mut file)));
     let comments = String::from_iter(choices.iter().map(|it| format!("\n{}\n", it.to_comment())));
     Some(file.to_string() + &comments).filter(|after| *after != before).unwrap_or_else(|| text.to_owned())
+}
+
+/// Returns a file in which the remote nodes have `all-resources` whose old choice `is_kept`; `None` if it lacks none.
+pub fn repeat_choices(text: &str, is_kept: impl Fn(&OldChoice) -> bool) -> Option<String> {
+    let mut file = text.parse::<DocumentMut>().ok()?;
+    let choices = remote_nodes::open_nodes(&mut file, is_kept);
+    let comments = choices.iter().map(OldChoice::to_comment).filter(|it| !text.contains(it));
+    (!choices.is_empty()).then(|| file.to_string() + &String::from_iter(comments.map(|it| format!("\n{it}\n"))))
 }
 
 /// Converts the JSON of a stored CIB to what all releases with its format read.
@@ -119,6 +133,17 @@ fn named_tables<'f>(file: &'f mut DocumentMut, section: &str) -> Vec<(String, &'
     all.flat_map(TableLike::iter_mut)
         .filter_map(|(name, it)| Some((name.to_owned(), it.as_table_like_mut()?)))
         .collect()
+}
+
+/// Sets an option to `true`.
+fn accept(table: &mut dyn TableLike, key: &str) {
+    // In an inline table, the space before the brace belongs to the last value.
+    if let Some(last) = table.iter_mut().last().and_then(|(_, it)| it.as_value_mut())
+        && last.decor().suffix().and_then(|it| it.as_str()) == Some(" ")
+    {
+        last.decor_mut().set_suffix("");
+    }
+    table.insert(key, value(true));
 }
 
 /// Returns a value without its quotes and comments.

@@ -1,7 +1,7 @@
 //! Secrets that the cluster stores: their values, and the references `${secret:NAME}` in the cluster file.
 
 use crate::written::{AttributeSet, Resource};
-use crate::{AgentRef, AlertId, Config, DeviceId, ResourceId, SecretId, SecretSource, Service};
+use crate::{AgentRef, AlertId, Config, DeviceId, JobId, ResourceId, SecretId, SecretSource, Service};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -46,6 +46,8 @@ pub enum SecretUser {
     Device(DeviceId),
     /// Alert.
     Alert(AlertId),
+    /// Job.
+    Job(JobId),
 }
 
 impl fmt::Display for SecretUser {
@@ -54,6 +56,7 @@ impl fmt::Display for SecretUser {
             SecretUser::Resource(name) => write!(f, "resource {name}"),
             SecretUser::Device(name) => write!(f, "fence device {name}"),
             SecretUser::Alert(name) => write!(f, "alert {name}"),
+            SecretUser::Job(name) => write!(f, "job {name}"),
         }
     }
 }
@@ -80,15 +83,19 @@ pub fn is_secret_file(name: &str, value: &str) -> bool {
 }
 
 impl AgentRef {
-    /// Returns the stored secrets in the environment of a program or container, and in its mounts.
-    pub fn secrets(&self) -> impl Iterator<Item = SecretId> {
-        let env = match self {
+    /// Returns the variables of a program or container.
+    pub(crate) fn env(&self) -> Option<&BTreeMap<String, String>> {
+        match self {
             AgentRef::Service(Service::Program(it)) => Some(&it.env),
             AgentRef::Service(Service::Container(it)) => Some(&it.env),
             _ => None,
-        };
+        }
+    }
+
+    /// Returns the stored secrets in the environment of a program or container, and in its mounts.
+    pub fn secrets(&self) -> impl Iterator<Item = SecretId> {
         let mounts = self.container().into_iter().flat_map(|it| &it.mounts);
-        secrets_named(env.into_iter().flat_map(BTreeMap::values).chain(mounts))
+        secrets_named(self.env().into_iter().flat_map(BTreeMap::values).chain(mounts))
     }
 }
 
@@ -108,6 +115,9 @@ impl Config {
         for (name, alert) in &self.alerts {
             let names = secrets_named(alert.env.values().chain(&alert.recipients));
             uses.extend(names.map(|it| (it, SecretUser::Alert(name.clone()))));
+        }
+        for (name, job) in &self.jobs {
+            uses.extend(secrets_named(job.env.values()).map(|it| (it, SecretUser::Job(name.clone()))));
         }
         uses
     }

@@ -156,6 +156,8 @@ impl Writer {
         if let Some(RemoteNodeSettings { guest_of, .. }) = remote {
             table.push_line("role", &quote("remote"));
             table.push_optional("guest-of", guest_of.as_ref());
+            // Pacemaker places every resource on remote nodes too.
+            table.push_line(crate::given_nodes::ALL_RESOURCES, "true");
         }
         if let Some(levels) = self.devices.levels_text(&node.name) {
             table.push_line("fencing", &levels);

@@ -3,7 +3,9 @@
 use api::JobEnd;
 use cib::MAX_JOB_OUTPUT;
 use config::{Job, NodeId, mask_line, secrets_in_line};
-use resource_agents::{CallOutput, Exit, Invocation, InvocationResult, LeftoverPolicy, reason_of, redact_values};
+use resource_agents::{
+    CallOutput, Exit, Invocation, InvocationResult, LeftoverPolicy, describe_output, redact, redact_values,
+};
 use std::time::Duration;
 
 /// Time from SIGTERM to SIGKILL.
@@ -28,18 +30,18 @@ impl Signal {
 
 /// Returns the end of a run. `job` is `None` if it was removed. `sent` is the last signal from this node.
 pub(crate) fn job_end(job: Option<&Job>, finished: &InvocationResult, sent: Option<Signal>, wall_ms: u64) -> JobEnd {
-    let run = job.map_or("", |job| &job.run);
     let killed = sent.map(|signal| match (signal, job) {
         (_, None) => "terminated because the job was removed".to_owned(),
         (Signal::Terminate, Some(job)) => format!("terminated because {} had to stop", job.with),
         (Signal::Kill, Some(job)) => format!("killed because {} stopped", job.with),
     });
-    let [stdout, stderr] = [&finished.stdout, &finished.stderr].map(|it| redact_values(it, secrets_in_line(run)));
+    let [stdout, stderr] =
+        [&finished.stdout, &finished.stderr].map(|it| job.map_or_else(|| it.clone(), |job| without_passwords(job, it)));
     let finished = &InvocationResult { stdout, stderr, ..finished.clone() };
     let failure = killed.or_else(|| match &finished.exit {
         Exit::Code(0) => None,
         exit => {
-            let text = reason_of(&finished.stderr).map(|text| format!(": {}", mask_line(&text)));
+            let text = describe_output(&finished.stderr).map(|text| format!("; {}", mask_line(&text)));
             Some(format!("{exit}{}", text.unwrap_or_default()))
         }
     });
@@ -48,8 +50,12 @@ pub(crate) fn job_end(job: Option<&Job>, finished: &InvocationResult, sent: Opti
 
 /// Returns the output of a run for the journal.
 pub(crate) fn job_output(job: &Job, finished: &InvocationResult) -> Option<CallOutput> {
-    let [stdout, stderr] = [&finished.stdout, &finished.stderr].map(|it| redact_values(it, secrets_in_line(&job.run)));
+    let [stdout, stderr] = [&finished.stdout, &finished.stderr].map(|it| without_passwords(job, it));
     CallOutput::new(job.name.as_str(), &stdout, &stderr)
+}
+
+fn without_passwords(job: &Job, output: &str) -> String {
+    redact(&redact_values(output, secrets_in_line(&job.run)), &job.env)
 }
 
 /// Returns the end of a run whose command never started.
@@ -69,7 +75,7 @@ fn last_output(finished: &InvocationResult) -> String {
 /// Returns the invocation that runs the command of a job.
 pub(crate) fn job_invocation(job: &Job, node: &NodeId) -> Invocation {
     let env = [("PACELINE_JOB", job.name.as_str()), ("PACELINE_NODE", node.as_str())];
-    let env = env.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+    let env = job.env.clone().into_iter().chain(env.map(|(name, value)| (name.to_owned(), value.to_owned()))).collect();
     let (user, lasting) = (job.user.clone(), LeftoverPolicy::KilledWithIt);
     Invocation { env, user, lasting, ..Invocation::shell(&job.run, job.timeout) }
 }

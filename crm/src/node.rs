@@ -202,7 +202,8 @@ impl Node {
             self.follow_up(now);
             self.handle_outputs(now, &mut budget);
         }
-        self.remote.address_replies(std::mem::take(&mut self.member.effects))
+        let effects = std::mem::take(&mut self.member.effects);
+        self.remote.address_replies(self.member.cib(), effects)
     }
 
     fn handle_outputs(&mut self, now: Moment, budget: &mut u32) {

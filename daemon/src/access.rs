@@ -1,12 +1,13 @@
 //! Users of the control socket, and their rights according to `[access]` in the cluster file.
 
 use api::control::{ControlRequest, ControlResponse, Refusal};
-use config::{Access, AccessRole, Config};
+use api::veil::Veil;
+use config::{Access, AccessRole, Config, SecretValues};
 use nix::unistd::{Gid, Group, Uid, User, geteuid, getgrouplist};
 use std::ffi::CString;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use tokio::net::unix::UCred;
 use tokio::sync::watch;
 
@@ -100,11 +101,25 @@ impl Caller {
 }
 
 /// Permissions of the control socket, which follow the active configuration.
-#[derive(Debug)]
 pub struct SocketPermissions {
     socket: PathBuf,
     config: Arc<Config>,
     access: watch::Sender<Access>,
+    veil: watch::Sender<Arc<LazyVeil>>,
+}
+
+/// Veil of a cluster file. It is built when the first user below the role admin needs it.
+pub struct LazyVeil(Arc<Config>, Arc<SecretValues>, OnceLock<Veil>);
+
+impl LazyVeil {
+    fn new(config: &Arc<Config>, secrets: &Arc<SecretValues>) -> Arc<LazyVeil> {
+        Arc::new(LazyVeil(Arc::clone(config), Arc::clone(secrets), OnceLock::new()))
+    }
+
+    /// Returns the veil. This takes long for a large file.
+    pub fn get(&self) -> &Veil {
+        self.2.get_or_init(|| Veil::new(&self.0, &self.1))
+    }
 }
 
 impl SocketPermissions {
@@ -114,6 +129,7 @@ impl SocketPermissions {
             socket: socket.to_owned(),
             config: Arc::clone(config),
             access: watch::channel(config.access.clone()).0,
+            veil: watch::channel(LazyVeil::new(config, &Arc::default())).0,
         };
         gate.set_mode();
         gate
@@ -124,12 +140,18 @@ impl SocketPermissions {
         self.access.subscribe()
     }
 
+    /// Returns a receiver for the veil of the active configuration.
+    pub fn veil(&self) -> watch::Receiver<Arc<LazyVeil>> {
+        self.veil.subscribe()
+    }
+
     /// Applies the access rules of the active configuration.
-    pub fn apply_config(&mut self, config: &Arc<Config>) {
-        if Arc::ptr_eq(&self.config, config) {
+    pub fn apply_config(&mut self, config: &Arc<Config>, secrets: &Arc<SecretValues>) {
+        if Arc::ptr_eq(&self.config, config) && Arc::ptr_eq(&self.veil.borrow().1, secrets) {
             return;
         }
         self.config = Arc::clone(config);
+        self.veil.send_replace(LazyVeil::new(config, secrets));
         if *self.access.borrow() != config.access {
             self.access.send_replace(config.access.clone());
             self.set_mode();

@@ -2,15 +2,18 @@
 //!
 //! The node never waits for a client: if a client does not read its replies, its connection is closed.
 
+use crate::access::LazyVeil;
 use crate::access::{Caller, MAX_PREVIEW};
 use crate::audit::AuditStore;
 use crate::client_work::run_for_user;
 use crate::places::Places;
 use anyhow::{Context, Result, bail};
 use api::audit::{AuditRecord, CLAIM_HEADER, ClientClaim};
+use api::control::Right;
 use api::control::{ControlRequest, ControlResponse, MAX_REQUEST, ROLE_HEADER, Refusal};
 use bytes::Bytes;
 use config::Access;
+use config::AccessRole;
 use crm::shell::ClientId;
 use futures_util::stream::unfold;
 use http_body_util::combinators::UnsyncBoxBody;
@@ -135,6 +138,7 @@ pub async fn serve_clients(
     [shared, own]: [UnixListener; 2],
     inbox: mpsc::Sender<ClientEvent>,
     access: watch::Receiver<Access>,
+    veil: watch::Receiver<Arc<LazyVeil>>,
     audit: AuditStore,
 ) {
     let mut next = 0;
@@ -153,7 +157,7 @@ pub async fn serve_clients(
         next += 1;
         let client = ClientId(next);
         let (inbox, access, strangers) = (inbox.clone(), access.clone(), Arc::clone(&strangers));
-        let audit = audit.clone();
+        let (audit, veil) = (audit.clone(), veil.clone());
         tokio::spawn(async move {
             let _place = place;
             let Ok(caller) = spawn_blocking(move || Caller::from_credentials(&credentials)).await else { return };
@@ -172,8 +176,15 @@ pub async fn serve_clients(
             if inbox.send(ClientEvent::Connected(client, its)).await.is_err() {
                 return;
             }
-            let session =
-                Session { client, caller, access, audit, inbox: inbox.clone(), queue: Arc::new(Mutex::new(queue)) };
+            let session = Session {
+                client,
+                caller,
+                access,
+                veil,
+                audit,
+                inbox: inbox.clone(),
+                queue: Arc::new(Mutex::new(queue)),
+            };
             Arc::new(session).serve(stream, closed).await;
             // Sending fails only when the daemon ends.
             let _ = inbox.send(ClientEvent::Gone(client)).await;
@@ -199,6 +210,7 @@ struct Session {
     caller: Caller,
     audit: AuditStore,
     access: watch::Receiver<Access>,
+    veil: watch::Receiver<Arc<LazyVeil>>,
     inbox: mpsc::Sender<ClientEvent>,
     /// Replies of the node. The event loop holds the only sender: dropping it closes the connection.
     queue: Arc<Mutex<mpsc::Receiver<ClientReply>>>,
@@ -234,12 +246,15 @@ impl Session {
         let is_admin = self.caller.is_admin(&self.access.borrow());
         let limit = if is_admin { MAX_REQUEST } else { MAX_USER_REQUEST };
         let claim = request.headers().get(CLAIM_HEADER).map(|it| ClientClaim::from_header(it.as_bytes()));
-        let request = match read_request(request, limit, is_admin).await {
+        let mut request = match read_request(request, limit, is_admin).await {
             Ok(request) => request,
             Err(refusal) => return refuse(refusal),
         };
         if let Some(refusal) = self.caller.check_request(&self.access.borrow(), &request) {
             return refuse(refusal);
+        }
+        if let ControlRequest::Apply { is_edit, .. } = &mut request {
+            *is_edit = claim.as_ref().is_some_and(|it| it.is_edit);
         }
         let has_events = request.has_events();
         let mut queue = Arc::clone(&self.queue).lock_owned().await;
@@ -280,22 +295,45 @@ impl Session {
                 return Some((Err(io::ErrorKind::ConnectionReset.into()), None));
             }
             let is_end = replies.iter().any(|reply| matches!(reply, ClientReply::One(ControlResponse::EventsEnd)));
-            let text = encode_events(std::mem::take(&mut replies)).await.map(|text| Frame::data(text.into()));
+            let text = session.encode_events(std::mem::take(&mut replies)).await.map(|text| Frame::data(text.into()));
             Some((text, (!is_end).then_some((session, queue, replies))))
         });
         StreamBody::new(parts).boxed_unsync()
     }
 
-    /// Encodes a reply as a line of JSON, without the secrets that the user may not see.
+    /// Encodes a reply as lines of JSON, without what the user may not see.
     async fn encode(&self, reply: ClientReply) -> io::Result<Bytes> {
+        let role = self.caller.role(&self.access.borrow());
+        let (veil, may_read_logs) = (Arc::clone(&self.veil.borrow()), role >= Some(Right::Logs.role()));
+        let cover = move |lines: Bytes| veil.get().cover_lines(&String::from_utf8_lossy(&lines), may_read_logs).into();
+        // Masking takes long in a large cluster, and the node uses this thread.
         match reply {
-            ClientReply::One(response) if !self.caller.is_admin(&self.access.borrow()) => {
-                // Finding the secrets of a large cluster file takes long, and the node uses this thread.
+            _ if role == Some(AccessRole::Admin) => reply.into_lines().await,
+            ClientReply::One(response) if response.has_settings() => {
                 run_for_user(move || encode(&response.without_secrets())).await
             }
-            // Shared replies are summaries and events, which contain no secrets.
-            reply => reply.into_lines().await,
+            ClientReply::One(response) => {
+                spawn_blocking(move || encode(&response.without_secrets()).map(cover)).await?
+            }
+            reply => {
+                let lines = reply.into_lines().await?;
+                Ok(spawn_blocking(move || cover(lines)).await?)
+            }
         }
+    }
+
+    /// Encodes replies as server-sent events. Their ids are the numbers of the events.
+    async fn encode_events(&self, replies: Vec<ClientReply>) -> io::Result<Vec<u8>> {
+        let mut text = Vec::new();
+        for reply in replies {
+            if let ClientReply::One(ControlResponse::Event(event)) = &reply {
+                writeln!(text, "id: {}", event.number)?;
+            }
+            for line in self.encode(reply).await?.split_inclusive(|byte| *byte == b'\n') {
+                text.extend([b"data: ", line, b"\n"].concat());
+            }
+        }
+        Ok(text)
     }
 }
 
@@ -307,20 +345,6 @@ pub fn encode(response: &ControlResponse) -> io::Result<Bytes> {
     let mut line = serde_json::to_vec(response)?;
     line.push(b'\n');
     Ok(line.into())
-}
-
-/// Encodes replies as server-sent events. Their ids are the numbers of the events.
-async fn encode_events(replies: Vec<ClientReply>) -> io::Result<Vec<u8>> {
-    let mut text = Vec::new();
-    for reply in replies {
-        if let ClientReply::One(ControlResponse::Event(event)) = &reply {
-            writeln!(text, "id: {}", event.number)?;
-        }
-        for line in reply.into_lines().await?.split_inclusive(|byte| *byte == b'\n') {
-            text.extend([b"data: ", line, b"\n"].concat());
-        }
-    }
-    Ok(text)
 }
 
 fn reply(status: u16, content_type: &str, body: ReplyBody) -> io::Result<Response<ReplyBody>> {

@@ -6,11 +6,13 @@ use api::control::ControlResponse;
 use api::query::{Decision, DecisionId, PAGE_BYTES, Period, take_page};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use config::{SecretSource, SecretValues};
 use crm::node::SchedulerRequest;
 use flate2::Compression;
 use flate2::bufread::GzDecoder;
 use flate2::write::GzEncoder;
 use serde::Serialize;
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder, File};
 use std::io::{self, BufRead, BufReader, BufWriter, Read};
@@ -117,6 +119,27 @@ impl DecisionFiles {
         fs::rename(new, self.directory.join(decision.id.number.to_string()))?;
         sizes.insert(decision.id.number, content.len() as u64);
         Ok(())
+    }
+
+    /// Replaces the values of secrets in the inputs by their references. This takes long, so a thread does it.
+    pub(crate) fn replace_values(self, secrets: SecretValues) {
+        let rewrite = move |files: &DecisionFiles, number: u64| -> Option<()> {
+            let (decision, file) = files.open(number)?;
+            let old = io::read_to_string(GzDecoder::new(file)).ok()?;
+            let new = secrets.iter().fold(old.clone(), |text, (name, value)| {
+                let (quoted, reference) = (Value::from(value.expose()).to_string(), SecretSource::Stored(name.clone()));
+                match value.expose().len() {
+                    // A short value may be a part of any other.
+                    ..6 => text.replace(&format!("\"value\":{quoted}"), &format!("\"value\":\"{reference}\"")),
+                    _ => text.replace(&quoted[1..quoted.len() - 1], &reference.to_string()),
+                }
+            });
+            let input =
+                compress(&serde_json::from_str::<Value>(&Some(new).filter(|it| *it != old)?).unwrap_or_default());
+            let content = [&serde_json::to_vec(&decision).ok()?[..], b"\n", &input.ok()?].concat();
+            membership_io::durable::write(&files.directory.join(number.to_string()), 0o600, content).ok()
+        };
+        std::thread::spawn(move || self.sizes().into_keys().for_each(|number| _ = rewrite(&self, number)));
     }
 
     /// Returns a decision and the reader of its input.

@@ -6,7 +6,9 @@
 
 use crate::Misconfigured;
 use crate::config_history::ConfigHistory;
+use crate::decisions::DecisionFiles;
 use crate::dropped::DroppedChanges;
+use crate::moved_passwords;
 use crate::secrets::HostKey;
 use anyhow::{Context, Result, bail};
 use api::problem::ProblemKind;
@@ -149,6 +151,8 @@ fn reserve_room(path: &Path, size: usize) -> io::Result<(File, usize)> {
 pub struct StateDirectory {
     path: PathBuf,
     pub key: HostKey,
+    /// Cluster file of the first start.
+    pub first_file: Option<PathBuf>,
     // Held until the daemon ends.
     _lock: File,
 }
@@ -167,7 +171,12 @@ impl StateDirectory {
         // The last daemon may have ended between an exchange and its sync. An error shows at the next write.
         let _ = File::open(path).and_then(|it| it.sync_all());
         match lock.try_lock() {
-            Ok(()) => Ok(StateDirectory { path: path.to_owned(), key: HostKey::new(keys_directory), _lock: lock }),
+            Ok(()) => Ok(StateDirectory {
+                path: path.to_owned(),
+                key: HostKey::new(keys_directory),
+                first_file: None,
+                _lock: lock,
+            }),
             Err(fs::TryLockError::WouldBlock) => {
                 bail!("another pacelined already uses the state directory {}; stop it first", path.display())
             }
@@ -230,11 +239,19 @@ impl StateDirectory {
                 .or_else(|_| fs::rename(&spare, &path))?;
             File::open(&self.path)?.sync_all()?;
             // This version is stored, even if there is no room for the next one.
-            let _ = reserve_room(&spare, size);
+            let spare = reserve_room(&spare, size);
+            // The last version may have a password that is now a secret.
+            if !durable.secrets.is_empty() {
+                let _ = spare.and_then(|(file, room)| file.write_all_at(&vec![b' '; room], 0));
+            }
             Ok(())
         };
         attempt().with_context(|| format!("cannot write {}", path.display()))?;
         self.update_history(durable, is_other_file);
+        let moved = moved_passwords::find(last.as_ref(), durable);
+        if !moved.is_empty() && moved_passwords::replace(&self.path, self.first_file.as_deref(), &moved) {
+            DecisionFiles::new(&self.path).replace_values(moved);
+        }
         Ok(())
     }
 

@@ -85,7 +85,13 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
         let (client_sender, clients) = mpsc::channel(1024);
         let permissions = SocketPermissions::new(socket, config);
         let audit = AuditStore::start(local)?;
-        tokio::spawn(control::serve_clients(listeners, client_sender, permissions.access(), audit.clone()));
+        tokio::spawn(control::serve_clients(
+            listeners,
+            client_sender,
+            permissions.access(),
+            permissions.veil(),
+            audit.clone(),
+        ));
         let (result_sender, results) = mpsc::unbounded_channel();
         let (changed_sender, changed) = mpsc::unbounded_channel();
         let (input_sender, inputs) = mpsc::unbounded_channel();
@@ -133,7 +139,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
     }
 
     pub(crate) fn apply_config(&mut self, config: &Arc<Config>) {
-        self.permissions.apply_config(config);
+        self.permissions.apply_config(config, &self.secrets.present);
         self.services.apply_config(config);
     }
 
@@ -217,7 +223,8 @@ impl RunEnd {
 }
 
 /// Returns environment variables for agents on this host, in addition to those of every invocation. `HA_RSCTMP` is the
-/// directory where OCF agents keep their state. It is set only if the usual `/run/resource-agents` is not writable.
+/// directory where OCF agents keep their state. It is set if the usual `/run/resource-agents` is not writable, and in a
+/// sandbox: there, each node would take the services of the others for second copies.
 fn agents_environment(local: &LocalConfig) -> BTreeMap<String, String> {
     let usual = Path::new("/run/resource-agents");
     let writable = std::fs::create_dir_all(usual).is_ok() && nix::unistd::access(usual, AccessFlags::W_OK).is_ok();
@@ -228,8 +235,10 @@ fn agents_environment(local: &LocalConfig) -> BTreeMap<String, String> {
             BTreeMap::new()
         }
     };
-    if !writable {
-        let own = local.state_directory.join("resource-agents");
+    if !writable || is_in_sandbox() {
+        // A sandbox empties `run` at each boot.
+        let run = local.control_socket.with_file_name("run");
+        let own = if is_in_sandbox() { &run } else { &local.state_directory }.join("resource-agents");
         match std::fs::create_dir_all(&own) {
             Ok(()) => {
                 environment.insert("HA_RSCTMP".to_owned(), own.display().to_string());

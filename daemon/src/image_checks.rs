@@ -74,15 +74,23 @@ fn run_engine<'a>(engine: Engine, words: impl IntoIterator<Item = &'a str>, prog
 
 fn parse_image(name: &str, id: &str) -> Option<FoundImage> {
     let id = id.trim().trim_start_matches("sha256:").get(..ID_LENGTH)?.to_owned();
-    Some(FoundImage { name: name.to_owned(), id, architecture: std::env::consts::ARCH.to_owned(), is_replaced: false })
+    Some(FoundImage {
+        name: name.to_owned(),
+        id,
+        architecture: std::env::consts::ARCH.to_owned(),
+        ..FoundImage::default()
+    })
 }
 
 /// Returns the images that have these names now; `None` if an engine hangs.
 pub fn find_images(names: &ImageNames, programs: &Programs) -> Option<FoundImages> {
     let mut found = FoundImages::new();
     for (name, engine) in names {
-        let id = run_engine(*engine, ["image", "inspect", "--format={{.Id}}", "--", name], programs)?;
-        found.extend(parse_image(name, &id));
+        // With `.Id`, Docker reads the raw reply, in which a missing `Volumes` is an error.
+        const FORMAT: &str = "--format={{.ID}}{{range $path, $_ := .Config.Volumes}}\n{{$path}}{{end}}";
+        let lines = run_engine(*engine, ["image", "inspect", FORMAT, "--", name], programs)?;
+        let volumes = lines.lines().skip(1).filter(|it| !it.is_empty()).map(str::to_owned).collect();
+        found.extend(parse_image(name, &lines).map(|it| FoundImage { volumes, ..it }));
     }
     Some(found)
 }
@@ -108,6 +116,10 @@ fn find_replaced(names: &ImageNames, named: &FoundImages, prefix: &str, programs
         }
     }
     Some(
-        running.into_iter().filter(|it| !named.contains(it)).map(|it| FoundImage { is_replaced: true, ..it }).collect(),
+        running
+            .into_iter()
+            .filter(|it| named.iter().all(|now| (&now.name, &now.id) != (&it.name, &it.id)))
+            .map(|it| FoundImage { is_replaced: true, ..it })
+            .collect(),
     )
 }

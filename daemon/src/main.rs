@@ -37,6 +37,7 @@ mod local;
 mod log;
 mod log_pages;
 mod manager;
+mod moved_passwords;
 mod parameter_checks;
 mod places;
 mod power;
@@ -189,7 +190,8 @@ fn check(arguments: &Arguments) -> Result<()> {
 
 fn run_node(arguments: &Arguments) -> Result<RunEnd> {
     let local = arguments.load_local_file()?;
-    let state = disk::StateDirectory::open(&local.state_directory, &local.keys_directory)?;
+    let mut state = disk::StateDirectory::open(&local.state_directory, &local.keys_directory)?;
+    state.first_file = Some(local.cluster_file.clone());
     let StartState { durable, founding } = StartState::load(&local, &state)?;
     let incarnation = Incarnation(fastrand::u64(..));
     if let Some(config) = config::parse_stored(&durable.text).config.filter(|config| config.is_remote(&local.node)) {

@@ -68,14 +68,15 @@ impl StartState {
                 if durable.generation == Generation::default() { read_mark(&local.keys_directory)? } else { None };
             return Ok(StartState { durable, founding: mark.map(|mark| mark.founding) });
         }
-        let Some(FoundingMark { founding, revoked, removed, secrets, .. }) = read_mark(&local.keys_directory)? else {
+        let Some(FoundingMark { founding, revoked, removed, secrets, memory, .. }) = read_mark(&local.keys_directory)?
+        else {
             return StartState::without_state(local);
         };
         let removals = removed.into_iter().map(|(node, (term, index))| (node, Generation { term, index }));
         let secrets = secrets.map(|sealed| HostKey::new(&local.keys_directory).open(&sealed)).transpose();
         let secrets = secrets.map_err(|error| Misconfigured(format!("{error:#}")))?.unwrap_or_default().into();
         let durable = Durable { revoked, secrets, ..Durable::first(read_cluster_file(local)?).with_removals(removals) };
-        Ok(StartState { durable, founding: Some(founding) })
+        Ok(StartState { durable: durable.with_memory(*memory.unwrap_or_default()), founding: Some(founding) })
     }
 
     /// Returns the state of a node that must wait for its cluster, with the newest cluster file that it has.

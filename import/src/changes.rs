@@ -55,7 +55,7 @@ impl Search<'_> {
         }
         let on_fail = it.get("on-fail").or(pair.filter(|it| it.0 == "on-fail").map(|it| it.1));
         self.left_out.push(match (it.name, parent.name, pair) {
-            ("operations", ..) if is_device => format!("the operations of the fence device {id}: paceline monitors it"),
+            ("operations", ..) if is_device => format!("the operations of the fence device {id}: the cluster monitors it"),
             (_, "meta_attributes", Some((name, _))) if is_device && name != "target-role" && parents.len() < 5 => {
                 format!("{name} of the fence device {id}")
             }

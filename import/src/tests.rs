@@ -264,10 +264,12 @@ fn what_another_cluster_kept_elsewhere_or_left_open_is_found_and_bounded() {
         super::convert_cib(&text.replace("</resources>", &format!("{web}</resources>")), "other").expect("a CIB");
     assert!(written.text.contains("${file:/var/lib/pacemaker/lrm/secrets/bmc-n1/passwd}"), "{}", written.text);
     let left_out = written.left_out.join("\n");
-    for item in ["passwd of bmc-n1", "timeout \"0\" of stop of vm", "the reverse of the order o1"] {
+    for item in
+        ["passwd of bmc-n1", "use agent = \"ipmi\"", "timeout \"0\" of stop of vm", "the reverse of the order o1"]
+    {
         assert!(left_out.contains(item), "{item} in {left_out}");
     }
-    let config = config::parse(&written.text).config.expect("it is taken");
+    let config = config::parse_stored(&written.text).config.expect("it is taken");
     assert!(!config.written.constraints.orders[0].symmetrical);
 }
 
@@ -332,7 +334,11 @@ fn the_settings_of_connections_and_bundles_reach_the_cluster_file() {
         <instance_attributes id="p"><nvpair id="q" name="state" value="x"/></instance_attributes></bundle></resources>
         <constraints><rsc_location id="l" rsc-pattern="b$" node="a" score="-INFINITY"/></constraints>"#;
     let text = super::convert_cib(&cib(resources, ""), "test").expect("well-formed").text;
-    for part in ["role = \"remote\"\nstandby = true\nmaintenance = true", "state = \"x\"", "members = [\"b\"]"] {
+    for part in [
+        "role = \"remote\"\nall-resources = true\nstandby = true\nmaintenance = true",
+        "state = \"x\"",
+        "members = [\"b\"]",
+    ] {
         assert!(text.contains(part), "{part}: {text}");
     }
 }

@@ -21,7 +21,7 @@ use crate::invocation::{Exit, ExitCodes, Invocation, InvocationResult, StartErro
 use crate::log::{CallOutput, LogLine, has_own_log_driver, parse_output};
 use crate::operation::Operation;
 use crate::outcome::Outcome;
-use crate::reason::{reason_of, single_line};
+use crate::reason::{describe_output, single_line};
 use crate::redact::{redact, redact_values};
 use crate::task::{self, ServiceTask};
 use crate::{command, missing_program, ocf};
@@ -144,15 +144,13 @@ fn mask_secrets(operation: &Operation, text: &str) -> String {
 fn failure_reason(operation: &Operation, finished: &InvocationResult, outcome: Outcome) -> Option<String> {
     let stderr = mask_secrets(operation, &finished.stderr);
     let missing = missing_program::find_message(&stderr).filter(|_| outcome == Outcome::NotRunning);
-    let words = missing.map(str::to_owned).or_else(|| reason_of(&stderr));
+    let words = missing.map(str::to_owned).or_else(|| describe_output(&stderr));
     let limit = operation.timeout + operation.stop_policy.extra_time;
     let reason = match (&finished.exit, words) {
         (Exit::TimedOut, None) => Some(format!("did not finish within {limit:?} and was killed")),
-        (Exit::TimedOut, Some(words)) => {
-            Some(format!("did not finish within {limit:?} and was killed; last output: {words}"))
-        }
+        (Exit::TimedOut, Some(words)) => Some(format!("did not finish within {limit:?} and was killed; {words}")),
         (Exit::Signal(signal), None) => Some(format!("killed by signal {signal}")),
-        (Exit::Signal(signal), Some(words)) => Some(format!("killed by signal {signal}: {words}")),
+        (Exit::Signal(signal), Some(words)) => Some(format!("killed by signal {signal}; {words}")),
         (Exit::NotStarted(StartError::Missing(why) | StartError::Forbidden(why) | StartError::Other(why)), _) => {
             Some(why.clone())
         }

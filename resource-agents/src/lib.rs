@@ -35,8 +35,8 @@ pub use log::{CallOutput, LOG_LINES, LogLine, LogSource, LogWriter, first_error,
 pub use metadata::Metadata;
 pub use operation::{ActionReport, Operation, OrderId};
 pub use outcome::Outcome;
-pub use reason::{REASON_LIMIT, reason_of, single_line};
-pub use redact::{Mask, redact, redact_env, redact_values};
+pub use reason::{FIRST_ERROR, OUTPUT_LEADS, REASON_LIMIT, describe_output, reason_of, single_line};
+pub use redact::{Mask, redact, redact_values};
 pub use stop_policy::{MAX_EXTRA_TIME, STOP_CHECK_TIME, StopPolicy};
 pub use task::{ServiceAction, ServiceTask};
 pub use unit::UnitState;

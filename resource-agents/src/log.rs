@@ -175,12 +175,12 @@ impl LogSource {
             AgentRef::Service(Service::Unit(unit)) => self.writers.extend([LogWriter::Unit(unit.clone())]),
             AgentRef::Service(Service::Program(it)) => {
                 self.writers.insert(LogWriter::Program(name.clone()));
-                self.secrets.extend(it.env.values().cloned());
+                it.env.iter().for_each(|(name, value)| self.add_parameter(name, value));
                 self.add_lines(it.check.iter().chain([&it.run]));
             }
             AgentRef::Service(Service::Container(it)) => {
                 self.writers.extend([calls, LogWriter::Container(name.clone())]);
-                self.secrets.extend(it.env.values().cloned());
+                it.env.iter().for_each(|(name, value)| self.add_parameter(name, value));
                 let parts = it.env.values().chain(&it.mounts).flat_map(|it| SecretSource::find_all(it));
                 self.secrets.extend(parts.filter_map(|(_, source)| Some(source.ok()?.to_string())));
                 self.add_lines(it.run.iter().chain(&it.check).chain(&it.options).chain([&it.args.join(" ")]));

@@ -21,6 +21,23 @@ pub fn reason_of(stderr: &str) -> Option<String> {
     marked.or_else(|| last(without_usage(stderr))).or_else(|| last(stderr.lines().collect()))
 }
 
+/// Words before the output of a service, agent or job in a message. They are the last part of their sentence, so that
+/// readers without the right to logs can get the rest.
+pub const OUTPUT_LEADS: [&str; 2] = [LAST_OUTPUT, FIRST_ERROR];
+
+/// Words before the first error in the log of a failed service.
+pub const FIRST_ERROR: &str = "first error: ";
+
+const LAST_OUTPUT: &str = "last output: ";
+
+/// Returns [`reason_of`] for a message. Only an exit reason is meant for all readers of the status.
+#[must_use]
+pub fn describe_output(stderr: &str) -> Option<String> {
+    let words = reason_of(stderr)?;
+    let is_exit_reason = |line: &str| line.split_once(EXIT_REASON_PREFIX).is_some_and(|it| single_line(it.1) == words);
+    Some(if stderr.lines().any(is_exit_reason) { words } else { format!("{LAST_OUTPUT}{words}") })
+}
+
 /// Returns the lines without usage information, which many programs print before or after an error message.
 fn without_usage(text: &str) -> Vec<&str> {
     let mut synopsis = false;

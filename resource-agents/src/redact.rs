@@ -1,5 +1,6 @@
 //! Masks secrets in texts before they are shown or logged.
 
+use aho_corasick::{AhoCorasick, AhoCorasickKind};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
 use config::{SecretSource, is_secret, secrets_in_line};
@@ -22,13 +23,6 @@ pub fn redact(text: &str, params: &BTreeMap<String, String>) -> String {
     redact_values(text, secrets.filter(|value| !SecretSource::is_reference(value)))
 }
 
-/// Masks the values of environment variables from the cluster file: each of them may be a secret.
-#[must_use]
-pub fn redact_env(text: &str, env: &BTreeMap<String, String>) -> String {
-    let values = env.values().flat_map(|value| std::iter::once(value.as_str()).chain(secrets_in_line(value)));
-    redact_values(text, values.filter(|value| !SecretSource::is_reference(value)))
-}
-
 /// Masks these secrets in `text`, also if a program has quoted or encoded them.
 #[must_use]
 pub fn redact_values<'a>(text: &str, secrets: impl IntoIterator<Item = &'a str>) -> String {
@@ -36,7 +30,7 @@ pub fn redact_values<'a>(text: &str, secrets: impl IntoIterator<Item = &'a str>)
 }
 
 /// Forms of secrets, prepared for masking many texts. There is no `Debug`.
-pub struct Mask(Vec<String>);
+pub struct Mask(Option<AhoCorasick>);
 
 impl Mask {
     /// Prepares the forms in which programs may print these secrets.
@@ -48,16 +42,31 @@ impl Mask {
             .flat_map(|it| [it, if matches!(it.as_bytes(), [b'<', b'0'..=b'7', b'>', ..]) { &it[3..] } else { it }]);
         let parts = parts.flat_map(|it| [it.to_owned(), Vec::from_iter(it.split_whitespace()).join(" ")]);
         let parts: BTreeSet<String> = parts.filter(|value| value.len() >= MIN_LENGTH).collect();
-        let mut forms = Vec::from_iter(parts.iter().flat_map(|it| secret_forms(it)).collect::<BTreeSet<_>>());
-        // Longest first, because a secret may contain another one.
-        forms.sort_by_key(|form| std::cmp::Reverse(form.len()));
-        Mask(forms)
+        let forms = BTreeSet::from_iter(parts.iter().flat_map(|it| secret_forms(it)));
+        let build = || AhoCorasick::builder().kind(Some(AhoCorasickKind::ContiguousNFA)).build(&forms);
+        Mask((!forms.is_empty()).then(|| build().expect("the secrets are far below the limits of the automaton")))
     }
 
-    /// Returns the text without the secrets.
+    /// Returns `true` if a text has one of the secrets.
+    #[must_use]
+    pub fn is_in(&self, text: &str) -> bool {
+        self.0.as_ref().is_some_and(|it| it.is_match(text))
+    }
+
+    /// Returns the text without the secrets. Those that overlap get one mask.
     #[must_use]
     pub fn apply(&self, text: &str) -> String {
-        self.0.iter().filter(|form| text.contains(*form)).fold(text.to_owned(), |text, form| text.replace(form, MASK))
+        let mut places =
+            Vec::from_iter(self.0.iter().flat_map(|it| it.find_overlapping_iter(text)).map(|it| it.range()));
+        places.sort_by_key(|it| it.start);
+        let (mut masked, mut end) = (String::new(), 0);
+        for place in places {
+            if place.start >= end {
+                masked.extend([&text[end..place.start], MASK]);
+            }
+            end = end.max(place.end);
+        }
+        masked + &text[end..]
     }
 }
 
@@ -119,9 +128,12 @@ mod tests {
     }
 
     #[test]
-    fn every_variable_is_a_secret() {
+    fn a_plain_value_stays_readable() {
         let env = params(&[("DB", "postgres://app:hunter2@db/x"), ("A", "secret")]);
-        assert_eq!(redact_env("postgres://app:hunter2@db/x, hunter2, secret, A", &env), "***, ***, ***, A");
+        assert_eq!(
+            redact("postgres://app:hunter2@db/x, hunter2, secret, A", &env),
+            "postgres://app:***@db/x, ***, secret, A"
+        );
     }
 
     #[test]

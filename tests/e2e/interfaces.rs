@@ -11,6 +11,7 @@ pub mod edit;
 pub mod explain;
 pub mod incident;
 pub mod input;
+pub mod marked_password;
 pub mod monitoring;
 pub mod on_call;
 pub mod operator;

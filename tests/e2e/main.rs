@@ -107,6 +107,11 @@ fn untimed_tests() -> Vec<Test> {
         ("hosts: the password of a fence device", Needs::Root(&["/usr/sbin/nft"]), secrets::kept),
         ("hosts: a password that is not in the cluster file", Needs::Root(&["/usr/sbin/nft"]), secrets::referred),
         ("secrets: only where they are needed", Needs::Long(systemd::FILES), stored_secrets::confined),
+        (
+            "secrets: a marked password in each place",
+            Needs::Root(systemd::FILES),
+            interfaces::marked_password::everywhere,
+        ),
         ("secrets: backup and restore", Needs::Time, stored_secrets::restored),
         ("ansible: two runs on empty hosts", Needs::Long(ansible::FILES), ansible::two_runs),
         ("ansible: a third member", Needs::Long(ansible::FILES), ansible::third_member),

@@ -1,6 +1,6 @@
 //! `paceline apply FILE`
 
-use super::config::expect_unchanged;
+use super::config::{expect_unchanged, overwritten_by};
 use super::question::Subject;
 use super::run_options::{RunOptions, wait_for_node};
 use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
@@ -64,7 +64,24 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         return set_addresses(&file, args.how.run, context);
     }
     let base = args.base.map(DraftBase::from_revision).or_else(|| draft::read_base(&file.text));
-    apply_file(file, base, &args.how, context)
+    apply_file(file, Origin::of_file(base), &args.how, context)
+}
+
+/// Origin of a cluster file, which decides what happens if it would undo the changes of others.
+#[derive(Clone, Copy)]
+pub(super) enum Origin {
+    /// A draft, which is refused.
+    Draft(DraftBase),
+    /// A copy of a revision, or a file that is kept elsewhere. The user must confirm it.
+    File(Option<DraftBase>),
+    /// An earlier revision, which the user has chosen for this.
+    History,
+}
+
+impl Origin {
+    pub(super) fn of_file(base: Option<DraftBase>) -> Origin {
+        base.filter(|it| !it.is_copy).map_or(Origin::File(base), Origin::Draft)
+    }
 }
 
 /// Sets the node addresses on a node that waits for an address.
@@ -89,10 +106,10 @@ fn set_addresses(file: &ClusterFile, how: RunOptions, context: &Context<'_>) -> 
     Ok(())
 }
 
-/// Applies a cluster file. Fails if the active configuration is not `expected`.
+/// Applies a cluster file.
 pub(super) fn apply_file(
     mut file: ClusterFile,
-    expected: Option<DraftBase>,
+    origin: Origin,
     how: &ApplyOptions,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
@@ -105,7 +122,15 @@ pub(super) fn apply_file(
     }
     file.valid_config(context.output)?;
     let mut client = context.connect()?;
-    let text = file.text_for_daemon(&client, context.output)?;
+    let mut text = file.text_for_daemon(&client, context.output)?;
+    if matches!(origin, Origin::File(_)) && text.contains("remote") {
+        let choices = client.request_config()?.leftovers.choices;
+        // A file from before the upgrade must not stop the services of remote nodes.
+        if let Some(kept) = config::stored::repeat_choices(&text, |it| choices.contains(it)) {
+            context.output.note("remote nodes keep `all-resources` from the upgrade; to end this, set it to false");
+            text = kept;
+        }
+    }
     let before = if wait && !dry_run { Some(request_status_once_joined(&mut client)?) } else { None };
     // The plan returns the revision that it is based on. The request below names it, so that a change made in between
     // is not overwritten.
@@ -128,8 +153,24 @@ pub(super) fn apply_file(
     if dry_run && !how.json || how.shows_plan {
         context.output.print(&format_plan(&plan.differences, &plan.preview, &plan.stopped, context.output.paint));
     }
-    if let Some(expected) = &expected {
-        expect_unchanged(&mut client, expected, base.revision(), &file.shown)?;
+    let old = client.request_config()?;
+    let overwritten = match origin {
+        Origin::Draft(draft) => {
+            expect_unchanged(&mut client, &draft, base.revision(), &file.shown).map(|()| Vec::new())?
+        }
+        Origin::File(copy) if !plan.differences.is_empty() => {
+            overwritten_by(&mut client, copy, (&old, config::parse_stored(&text).config.as_ref().unwrap_or(config)))?
+        }
+        Origin::File(_) | Origin::History => Vec::new(),
+    };
+    if !overwritten.is_empty() {
+        let list = String::from_iter(overwritten.iter().map(|it| wrap("  ", it)));
+        let effects = format!("{} lacks these changes of the cluster, and would undo them:\n{list}", file.shown);
+        if yes || dry_run {
+            context.output.note(effects.trim_end());
+        } else {
+            Subject::of_daemon(&mut client)?.confirm(&effects, "nothing was changed")?;
+        }
     }
     if dry_run {
         check_dry_run(&mut client, (&text, config), &plan, how.force, context)?;
@@ -150,13 +191,16 @@ pub(super) fn apply_file(
         if how.shows_plan {
             Subject::of_daemon(&mut client)?.confirm("", "nothing was changed")?;
         }
-        confirm_removals(&mut client, config, expected.is_none() && stdin().is_terminal())?;
+        let asks_for_any = !matches!(origin, Origin::Draft(_)) && overwritten.is_empty() && stdin().is_terminal();
+        confirm_removals(&mut client, (&old, config), asks_for_any)?;
     }
     outage::report_outages(outages, context);
     outage::confirm_preview(&mut client, &plan.preview, yes, context)?;
-    let old = client.request_config();
-    let done = client.request_change(&ControlRequest::apply(text.clone(), Some(base)))?;
-    old.iter().for_each(|old| crate::units::note_released_units(old, config, context.output));
+    let done = client.request_change(&match origin {
+        Origin::File(None) => ControlRequest::apply(text.clone(), Some(base)),
+        _ => ControlRequest::edit(text.clone(), base),
+    })?;
+    crate::units::note_released_units(&old, config, context.output);
     print_json(done.revision, done.changed, done.only_copy);
     file.renew_draft(done.revision, &text, context.output);
     if done.changed {
@@ -173,6 +217,7 @@ pub(super) fn apply_file(
     } else {
         context.output.line(&format!("nothing changed: {} is already active", file.shown));
     }
+    super::cluster::keys::retire_former_nodes(&old, config, context)?;
     let Some(before) = before else { return Ok(()) };
     wait_and_check(&mut client, context, &ExpectedResult::All, &before)?;
     match client.request_status()?.revision {
@@ -184,8 +229,7 @@ pub(super) fn apply_file(
 
 /// Asks before a file removes most resources. It may be truncated, or belong to another cluster. With
 /// `asks_for_any`, one resource is enough: a file without a revision may be older than the resource.
-fn confirm_removals(client: &mut Client, next: &Config, asks_for_any: bool) -> Result<(), Failure> {
-    let now = client.request_config()?;
+fn confirm_removals(client: &mut Client, (now, next): (&Config, &Config), asks_for_any: bool) -> Result<(), Failure> {
     let renames = now.renamed_in(next);
     let removed = now.resources.keys().filter(|it| !next.resources.contains_key(*it) && !renames.contains_key(*it));
     let (count, all) = (removed.clone().count(), now.resources.len());

@@ -4,7 +4,7 @@ mod editor;
 mod history;
 mod import;
 
-pub(super) use history::expect_unchanged;
+pub(super) use history::{expect_unchanged, overwritten_by};
 
 use super::Context;
 use super::new_file::{confirm_path, write_private_file};
@@ -69,8 +69,11 @@ pub(crate) fn run(command: &ConfigCommand, context: &Context<'_>) -> Result<(), 
 fn show_config(revision: Option<Revision>, json: bool, context: &Context<'_>) -> Result<(), Failure> {
     let request = revision.map_or(ControlRequest::Config, |revision| ControlRequest::Version { revision });
     let response = context.connect()?.request(&request, REPLY_TIMEOUT)?;
-    let ControlResponse::Config { text, .. } = &response else { return Err(Failure::unexpected(&response)) };
-    context.output.json_or_text(json, &response, || text.clone());
+    let ControlResponse::Config { text, revision, .. } = &response else { return Err(Failure::unexpected(&response)) };
+    let is_copy = !std::io::IsTerminal::is_terminal(&std::io::stdout());
+    context
+        .output
+        .json_or_text(json, &response, || if is_copy { draft::mark_copy(text, *revision) } else { text.clone() });
     Ok(())
 }
 

@@ -94,7 +94,7 @@ fn check_host(state: &Path) -> Vec<Check> {
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let mut checks = match check_cluster(context) {
         checks if !context.place.is_this_host() => checks?,
-        Ok(checks) => check_host(&args.state).into_iter().chain(checks).collect(),
+        Ok(checks) => check_host(&args.state).into_iter().chain(check_volumes(context)).chain(checks).collect(),
         // The daemon uses the port, but does not reply to this user.
         Err(failure) if context.place.has_socket() && check_port(args.port).problem.is_some() => {
             let mut checks = check_host(&args.state);
@@ -133,6 +133,26 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         0 => Ok(()),
         count => Err(Failure::refused(format!("found {}", format_count(count, "problem")))),
     }
+}
+
+/// Names the anonymous volumes that no container uses. Release 0.1.0 left one behind at each start of a container that
+/// lacked a mount. They may be the only copy of its data, so paceline never deletes them.
+fn check_volumes(context: &Context<'_>) -> Option<Check> {
+    let config = context.connect().ok()?.request_config().ok()?;
+    let engines = BTreeSet::from_iter(api::image::image_names(config.resources.values()).into_values());
+    let is_anonymous = |line: &&str| {
+        line.split(' ').next().is_some_and(|it| it.len() == 64 && it.chars().all(|it| it.is_ascii_hexdigit()))
+    };
+    let describe = |engine: &config::Engine| {
+        let (engine, words) = (engine.as_str(), ["volume", "ls", "--filter=dangling=true", "--format={{.Name}}"]);
+        let names = Vec::from_iter(output_of(engine, &words)?.lines().filter(is_anonymous).map(str::to_owned));
+        let advice =
+            format!("Save what you need (`{engine} volume inspect NAME`), and delete them with `{engine} volume rm`");
+        (!names.is_empty())
+            .then(|| format!("containers have left data in these volumes of {engine}: {}. {advice}", names.join(", ")))
+    };
+    let problem = engines.iter().filter_map(describe).reduce(|one, other| format!("{one}. {other}"));
+    (!engines.is_empty()).then(|| Check::new("volumes", "no container has left a volume behind", problem))
 }
 
 /// Returns the output of a program, or `None` if it is not installed.

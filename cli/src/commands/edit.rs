@@ -303,12 +303,27 @@ impl EditRequest<'_> {
         end.map_or(Ok(()), |edit| send(client, edit, self.how.run.wait))
     }
 
+    /// Returns the error for a user who gets only a masked file. A preview would take each mask for a new value.
+    fn refuse_masked(&self, client: &mut Client, request: ControlRequest) -> Failure {
+        if self.how.run.dry_run {
+            return Failure::refused(
+                "cannot preview this change: the cluster file has values that only admins may read",
+            )
+            .hint("run it as an admin, or preview a file of your own: paceline apply FILE --dry-run");
+        }
+        // The daemon refuses a masked file from anyone, and names the missing role.
+        client.request(&request, CHANGE_TIMEOUT).map_or_else(|failure| failure, |reply| Failure::unexpected(&reply))
+    }
+
     fn change_cluster(&self, client: &mut Client, context: &Context<'_>) -> Result<(), Failure> {
         let before =
             if self.how.run.wait && !self.how.run.dry_run { Some(request_status_once_joined(client)?) } else { None };
         for attempt in 0..TRIES {
             std::thread::sleep(PAUSE_STEP * attempt);
             let (text, base) = client.request_config_text()?;
+            if config::is_masked(&text) {
+                return Err(self.refuse_masked(client, ControlRequest::edit(text, base)));
+            }
             let old = ClusterFile::from_stored(ACTIVE_CONFIG, text);
             let new = self.edit_text(&old.text, context)?;
             if new == old.text {
@@ -370,7 +385,7 @@ impl EditRequest<'_> {
                 names: named.into_iter().map(str::to_owned).collect(),
                 stops_others: has_others,
             };
-            match client.request(&ControlRequest::apply(text, Some(base)), CHANGE_TIMEOUT)? {
+            match client.request(&ControlRequest::edit(text, base), CHANGE_TIMEOUT)? {
                 ControlResponse::Done { revision, changed, only_copy } => {
                     differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
                     let storage = ChangeResult { revision, changed, only_copy }.describe_storage();

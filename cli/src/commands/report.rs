@@ -1,18 +1,16 @@
 //! `paceline report`
 
-mod secrets;
-
 use super::Context;
 use super::new_file::create_file;
 use super::period::PeriodOptions;
 use api::audit::AuditRecord;
 use api::control::ControlResponse;
 use api::query::{Decision, LogQuery, Period};
+use api::veil::Veil;
 use client::archive::pack;
 use client::report::{AUDIT_FILE, DECISIONS_FILE, EVENTS_FILE, REPLY_FILES, decision_file};
 use client::{Client, Collected, Exit, Failure, NodeLog, REPLY_TIMEOUT, wall_ms};
 use jiff::Timestamp;
-use secrets::Secrets;
 use serde::Serialize;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -59,9 +57,11 @@ type Files = Vec<(String, Vec<u8>)>;
 struct ReportData {
     /// Name of the node.
     node: String,
-    secrets: Secrets,
+    veil: Option<Veil>,
     /// Texts from which secrets must be removed.
     texts: Vec<(String, String)>,
+    /// Texts with settings, which are masked already.
+    settings: Vec<(String, String)>,
     /// Missing data, with the reasons.
     missing: Vec<String>,
 }
@@ -75,8 +75,10 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         Err(failure) => return Err(failure),
     };
     gathered.texts.push(("about.txt".to_owned(), describe_system(&gathered.node)));
-    let ReportData { node, secrets, texts, missing } = gathered;
-    let mut files: Files = texts.into_iter().map(|(name, text)| (name, secrets.remove(&text).into_bytes())).collect();
+    let ReportData { node, veil, texts, settings, missing } = gathered;
+    let covered =
+        veil.iter().flat_map(|it| texts.iter().map(|(name, text)| (name.clone(), it.cover_lines(text, true))));
+    let mut files: Files = covered.chain(settings).map(|(name, text)| (name, text.into_bytes())).collect();
     if !missing.is_empty() {
         files.push(("missing.txt".to_owned(), (missing.join("\n") + "\n").into_bytes()));
     }
@@ -92,7 +94,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         context.output.note(&format!("not in the report: {missing}"));
     }
     context.output.note(
-        "the report contains names and addresses of your hosts, but no passwords of the cluster file. To read it: \
+        "the report contains names and addresses of your hosts, and logs of services, but no private values of the cluster file. To read it: \
          `paceline incident --from FILE`, and other commands",
     );
     Ok(())
@@ -100,7 +102,10 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 
 /// Collects data from the daemon, and through it from the other nodes.
 fn collect_from_daemon(client: &mut Client, period: Period) -> Result<ReportData, Failure> {
-    let mut gathered = ReportData { secrets: Secrets::from_config(&client.request_config()?), ..ReportData::default() };
+    // Only admins get the secrets. For others, the daemon masks them.
+    let secrets = super::secret::request_values(client).unwrap_or_default();
+    let veil = Some(Veil::new(&client.request_config()?, &secrets));
+    let mut gathered = ReportData { veil, ..ReportData::default() };
     for (name, request) in REPLY_FILES {
         let response = client.request(&request, LARGE_REPLY_TIMEOUT)?.without_secrets();
         match &response {
@@ -109,10 +114,11 @@ fn collect_from_daemon(client: &mut Client, period: Period) -> Result<ReportData
                 continue;
             }
             ControlResponse::Summary(summary) => gathered.node = summary.node.to_string(),
-            ControlResponse::Config { text, .. } => gathered.add("cluster.toml", text.clone()),
+            ControlResponse::Config { text, .. } => gathered.settings.push(("cluster.toml".to_owned(), text.clone())),
             _ => {}
         }
-        gathered.add(name, json_line(&response));
+        let list = if response.has_settings() { &mut gathered.settings } else { &mut gathered.texts };
+        list.push((name.to_owned(), json_line(&response)));
     }
     gathered.add(EVENTS_FILE, client.stored_events()?.iter().map(json_line).collect());
     if let Err(failure) = gathered.add_logs(client, period).and_then(|()| gathered.add_records(client, period)) {
@@ -142,9 +148,10 @@ fn collect_from_disk(state: &Path, period: Period, silence: &Failure) -> Result<
             .hint("without the daemon, this file is needed to remove the passwords from the report"));
     };
     let node = fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned();
-    let mut gathered = ReportData { node, secrets: Secrets::from_config(&config), ..ReportData::default() };
+    let mut gathered =
+        ReportData { node, veil: Some(Veil::new(&config, &config::SecretValues::default())), ..ReportData::default() };
     gathered.missing.push(format!("replies of the daemon, and logs of other nodes: {silence}"));
-    gathered.add("cluster.toml", config::mask_secrets(text));
+    gathered.settings.push(("cluster.toml".to_owned(), config::mask_secrets(text)));
     let kept = ["events.previous.jsonl", EVENTS_FILE].map(|name| fs::read(state.join(name)).unwrap_or_default());
     gathered.add(EVENTS_FILE, String::from_utf8_lossy(&kept.join(&b'\n')).into_owned());
     match read_journal(period) {
@@ -195,7 +202,7 @@ impl ReportData {
             match client.decision_input(id, false) {
                 Ok(input) => {
                     size += input.len();
-                    self.add(&decision_file(id), input);
+                    self.settings.push((decision_file(id), input));
                 }
                 Err(failure) => self.missing.push(format!("{}: {failure}", decision_file(id))),
             }

@@ -98,7 +98,9 @@ fn set_secret(
                 "{user}: monitors and stops get the new value from now on, a running service only after: paceline \
                  resource restart {it}"
             ),
-            SecretUser::Device(_) | SecretUser::Alert(_) => format!("{user}: uses the new value from now on"),
+            SecretUser::Device(_) | SecretUser::Alert(_) | SecretUser::Job(_) => {
+                format!("{user}: uses the new value from now on")
+            }
         });
     }
     Ok(())

@@ -205,9 +205,7 @@ fn past_situation(client: &mut Client, id: &DecisionId, context: &Context<'_>) -
     let text =
         text.map_err(|failure| failure.hint("to list the decisions that can be read now: paceline decisions"))?;
     if text.contains("\"*\"") || text.contains("***") {
-        context
-            .output
-            .note("masked secrets count as changed parameters, so this may show restarts that did not happen");
+        context.output.note("some values are masked, so this shows no restart for a changed parameter");
     }
     serde_json::from_str(&text)
         .map_err(|error| Failure::refused(format!("this release cannot read the input of {id}")).because(error))

@@ -186,7 +186,7 @@ mod tests {
             "cluster.name = \"t\"\nnodes.a.addresses = [\"h\"]\n[fencing.bmc]\nagent = \"fence_ipmilan\"\nnodes = [\"a\"]\n\
              params = {params}\n"
         );
-        let config = config::parse(&text).config.unwrap();
+        let config = config::parse_stored(&text).config.unwrap();
         let found = check_devices(&Source::new(&text), &config, None, depth);
         found.iter().map(|it| format!("{}:{} {}", it.line, it.column, it.message)).collect()
     }

@@ -122,8 +122,12 @@ fn is_nodes(name: &str) -> bool {
     matches!(name, "nodes" | "pcmk_host_list" | "pcmk_host_map")
 }
 
+fn is_acceptance(name: &str) -> bool {
+    [ACCEPT_LOCK_OUT_ONLY, config::ACCEPT_VISIBLE_SECRETS].contains(&name)
+}
+
 fn set_params(table: &mut dyn TableLike, pairs: &[Pair<'_>]) {
-    let is_option = |name: &str| is_nodes(name) || name.starts_with(PACEMAKER_PREFIX) || name == ACCEPT_LOCK_OUT_ONLY;
+    let is_option = |name: &str| is_nodes(name) || name.starts_with(PACEMAKER_PREFIX) || is_acceptance(name);
     set_pairs(table, "params", pairs.iter().copied().filter(|it| !is_option(it.0)));
 }
 
@@ -131,7 +135,7 @@ fn set_params(table: &mut dyn TableLike, pairs: &[Pair<'_>]) {
 fn set_options(table: &mut dyn TableLike, pairs: &[Pair<'_>]) -> Result {
     let has = |name: &str| pairs.iter().any(|it| it.0 == name);
     for pair @ &(name, text) in pairs.iter().filter(|it| !is_nodes(it.0)) {
-        let own = (name == ACCEPT_LOCK_OUT_ONLY).then_some(name);
+        let own = is_acceptance(name).then_some(name);
         let Some(option) = name.strip_prefix(PACEMAKER_PREFIX).or(own) else { continue };
         match option.split_once('_').unwrap_or_default() {
             // The cluster never requests the list of nodes from a device.

@@ -56,11 +56,22 @@ pub(super) fn quorum(of: &QuorumOptions) -> Fields {
 /// Returns the addresses, votes, role and fencing levels of a node.
 pub(super) fn node(of: &Node, levels: Option<&Vec<Level>>) -> Fields {
     // `guest-of` is also an attribute.
-    let Node { name: _, addresses, votes, role, guest_of: _, attributes: _, standby: _, maintenance: _ } = of;
+    let Node {
+        name: _,
+        addresses,
+        votes,
+        role,
+        has_all_resources,
+        guest_of: _,
+        attributes: _,
+        standby: _,
+        maintenance: _,
+    } = of;
     let mut fields = Fields::default();
     fields.set("addresses", addresses.join(", "));
     fields.set("votes", votes);
     fields.set("role", role.as_str());
+    fields.set_some(crate::given_nodes::ALL_RESOURCES, has_all_resources.then_some(true));
     let level = |of: &Level| {
         join_items(
             &of.devices,
@@ -90,6 +101,7 @@ pub(super) fn device(of: &Device) -> Fields {
         call_limit,
         actions,
         accepts_lock_out_only,
+        accepts_visible_secrets,
     } = of;
     let mut fields = Fields::default();
     fields.set("agent", agent);
@@ -101,6 +113,7 @@ pub(super) fn device(of: &Device) -> Fields {
     fields.set("random-delay", format_duration(*random_delay));
     fields.set("call-limit", call_limit);
     fields.set(crate::ACCEPT_LOCK_OUT_ONLY, accepts_lock_out_only);
+    fields.set(crate::ACCEPT_VISIBLE_SECRETS, accepts_visible_secrets);
     fields.set("enabled", enabled);
     fields.set_some("plug-parameter", plug_parameter.as_ref());
     for (action, ActionOptions { call, timeout, retries }) in actions {
@@ -130,11 +143,12 @@ pub(super) fn alert(of: &Alert) -> Fields {
 }
 
 pub(super) fn job(of: &Job) -> Fields {
-    let Job { name: _, run, schedule, with, user, timeout } = of;
+    let Job { name: _, run, schedule, with, user, env, timeout } = of;
     let mut fields = Fields::default();
     fields.set("run", run);
     fields.set("schedule", schedule);
     fields.set("with", with);
+    env.iter().for_each(|(name, value)| fields.set(&format!("env.{name}"), value));
     fields.set_some("user", user.as_ref());
     fields.set("timeout", format_duration(*timeout));
     fields

@@ -169,7 +169,7 @@ fn values(section: &Section, option: &Opt) -> Option<[String; 2]> {
         ValueKind::Names(ReferenceKind::Node) => ["[\"alpha\"]".to_owned(), "[\"beta\"]".to_owned()],
         ValueKind::Names(ReferenceKind::Resource) => ["[\"extra\"]".to_owned(), "[\"other\"]".to_owned()],
         ValueKind::Texts { .. } | ValueKind::Words => ["[\"1:1\"]".to_owned(), "[\"2:2\"]".to_owned()],
-        ValueKind::Values | ValueKind::Variables => ["{ x = \"1\" }".to_owned(), "{ x = \"2\" }".to_owned()],
+        ValueKind::Values => ["{ x = \"1\" }".to_owned(), "{ x = \"2\" }".to_owned()],
         ValueKind::Scores => ["{ alpha = 7 }".to_owned(), "{ alpha = 9 }".to_owned()],
         ValueKind::Levels => ["[[\"pdu\"]]".to_owned(), "[[\"gamma-bmc\"]]".to_owned()],
         ValueKind::Plugs => ["{ alpha = \"1\" }".to_owned(), "{ alpha = \"2\" }".to_owned()],
@@ -190,6 +190,7 @@ fn places(section: &Section) -> &'static [&'static str] {
         "[nodes.NAME]" => &[
             "[nodes.delta]\naddresses = [\"10.0.0.4\", \"10.1.0.4\"]\n@",
             "[nodes.delta]\n@",
+            "[nodes.delta]\naddresses = [\"10.0.0.4\"]\nrole = \"remote\"\n@",
             "[nodes.gamma]\naddresses = [\"10.0.0.3\", \"10.1.0.3\"]\n@",
         ],
         "[resources.NAME]" => &[
@@ -197,6 +198,7 @@ fn places(section: &Section) -> &'static [&'static str] {
             "[resources.more]\n@",
             "[resources.more]\nrun = \"/bin/a\"\n@",
             "[resources.more]\nimage = \"a\"\n@",
+            "[resources.more]\nimage = \"a\"\nreplicas = 3\n@",
             "[resources.more]\nstart = \"a\"\nstop = \"b\"\ncheck = \"c\"\n@",
             "[resources.more]\nstart = \"a\"\nstop = \"b\"\n@",
             "[resources.more]\nstart = \"a\"\ncheck = \"c\"\n@",

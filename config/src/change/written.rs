@@ -86,6 +86,9 @@ fn node_fields(of: &Node) -> Fields {
             fields.set(flag, value);
         }
     }
+    if fields.0.remove(&format!("attributes.{}", crate::given_nodes::RESTRICTED)).is_some() {
+        fields.set(crate::given_nodes::ALL_RESOURCES, false);
+    }
     set_options("utilization.", &[], utilization, &mut fields);
     fields
 }

@@ -221,8 +221,6 @@ mod tests {
         assert_eq!(problems("args = ['--save', '']\nenv.URL = '${secret:user}:${file:/key}@db'"), "");
         assert_eq!(problems("args = ['--key=${secret:key}']"), "a secret cannot be used here");
         assert!(problems("env.URL = 'x${command:cat /key}'").contains("a command must be the whole value"));
-        assert!(
-            problems("[resources.x]\nrun = 'x'\nenv.URL = 'x${secret:key}'").contains("it must be the whole value")
-        );
+        assert!(problems("[resources.x]\nrun = 'x'\nenv.URL = 'x${secret:key}'").contains("cannot contain a secret"));
     }
 }

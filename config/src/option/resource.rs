@@ -388,7 +388,7 @@ const PROGRAM: [Opt; 3] = [
     ),
     Opt::new(
         "env",
-        ValueKind::Variables,
+        ValueKind::Values,
         OptionDefault::Unset("none"),
         "Environment variables of `run` or the container, `{ MODE = \"live\" }`. Those of a container can have \
          secrets within their values.",
@@ -396,7 +396,7 @@ const PROGRAM: [Opt; 3] = [
     .also_tried(&["environment"]),
 ];
 
-const CONTAINER: [Opt; 10] = [
+const CONTAINER: [Opt; 11] = [
     Opt::new(
         "image",
         ValueKind::Text,
@@ -462,6 +462,12 @@ const CONTAINER: [Opt; 10] = [
         "Further options of `podman run` or `docker run`, one per entry: `[\"--network=host\"]`. `--restart` is \
          rejected, since the engine would restart the container without the cluster.",
     ),
+    Opt::new(
+        "accept-secrets-on-disk",
+        ValueKind::Bool,
+        OptionDefault::Bool(false),
+        "Accepts that Docker keeps the secrets in `env` on its disk, also after their deletion.",
+    ),
 ];
 
 pub(crate) static RESOURCE: Section = Section {
@@ -511,6 +517,7 @@ pub(crate) static RESOURCE: Section = Section {
         CONTAINER[7],
         CONTAINER[8],
         CONTAINER[9],
+        CONTAINER[10],
         REPLICAS[0],
         REPLICAS[1],
         REPLICAS[2],
@@ -600,6 +607,12 @@ pub(crate) static CLONE: Section = Section {
         INSTANCES[8],
         INSTANCES[9],
         INSTANCES[10],
+        Opt::new(
+            "accept-lost-writes",
+            ValueKind::Bool,
+            OptionDefault::Bool(false),
+            "Accepts that a failover can lose acknowledged writes. A promotable clone of `pgsqlms` or `redis` needs it.",
+        ),
     ],
     shared: META,
     later: &[],

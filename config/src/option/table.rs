@@ -319,6 +319,13 @@ pub(crate) static NODE: Section = Section {
              the node stop before this resource does. To fence the node, the cluster stops this resource.",
         ),
         Opt::new(
+            crate::given_nodes::ALL_RESOURCES,
+            ValueKind::Bool,
+            OptionDefault::Bool(false),
+            "For a remote node: it may run every resource, as a member does, and gets all their secrets. Otherwise it \
+             has only the resources that `prefer` or a location gives to it.",
+        ),
+        Opt::new(
             "attributes",
             ValueKind::Values,
             OptionDefault::Unset("none"),
@@ -423,6 +430,13 @@ pub(crate) static FENCING: Section = Section {
             OptionDefault::Bool(false),
             "Whether services fail over when this device has only locked their node out of a disk or a port, as \
              `fence_scsi` does. They then run twice until that node stops them.",
+        ),
+        Opt::new(
+            crate::ACCEPT_VISIBLE_SECRETS,
+            ValueKind::Bool,
+            OptionDefault::Bool(false),
+            "Whether an agent gets secrets although it shows them in the process list, as `fence_ipmilan` and agents \
+             for SNMP do.",
         ),
         Opt::new(
             "plug-parameter",
@@ -582,6 +596,13 @@ pub(crate) static JOB: Section = Section {
             OptionDefault::Unset("the user of the daemon, usually `root`"),
             "User that runs the command.",
         ),
+        Opt::new(
+            "env",
+            ValueKind::Values,
+            OptionDefault::Unset("none"),
+            "Environment variables of the command, such as `{ RESTIC_PASSWORD = \"${secret:backup}\" }`.",
+        )
+        .also_tried(&["environment"]),
         Opt::new(
             "timeout",
             duration_between(1_000, YEAR),

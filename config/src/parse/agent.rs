@@ -1,7 +1,7 @@
 //! Parser of the agent of a resource: `agent`, the lines `start`, `stop` and `check`, `run`, or `image`.
 
 use super::fields::Fields;
-use super::value::{Located, require_whole_secrets};
+use super::value::Located;
 use crate::agent::{AgentRef, CommandLines, OWN_AGENTS, OWN_PROVIDER, Program, Service, ServiceAddress};
 use crate::nearest::nearest_name;
 use crate::option::{GROUP, SET, TEMPLATE};
@@ -15,7 +15,7 @@ use std::net::{IpAddr, Ipv4Addr};
 const COMMAND_LINES: [&str; 3] = ["start", "stop", "check"];
 
 /// Options that are valid only together with one of the options listed for them.
-const DEPENDENT_OPTIONS: [(&str, &[&str]); 18] = [
+const DEPENDENT_OPTIONS: [(&str, &[&str]); 19] = [
     ("user", &["run"]),
     ("env", &["run", "image"]),
     ("ports", &["image"]),
@@ -27,6 +27,7 @@ const DEPENDENT_OPTIONS: [(&str, &[&str]); 18] = [
     ("disposable-mounts", &["image"]),
     ("engine", &["image"]),
     ("engine-options", &["image"]),
+    ("accept-secrets-on-disk", &["image"]),
     ("address", &["image"]),
     ("replicas", &["image"]),
     ("replicas-per-node", &["replicas"]),
@@ -46,7 +47,7 @@ pub(super) fn read(id: &str, fields: &Fields<'_>, file: &Fields<'_>, report: &mu
         return AgentRef::Service(Service::Container(Box::new(super::container::read(fields, report))));
     }
     if fields.has("run") {
-        return AgentRef::Service(Service::Program(read_program(fields, report)));
+        return AgentRef::Service(Service::Program(read_program(fields)));
     }
     let lines: Vec<&str> = COMMAND_LINES.into_iter().filter(|line| fields.has(line)).collect();
     let template = find_template(fields, file, report);
@@ -167,8 +168,7 @@ fn check_url(fields: &Fields<'_>, report: &mut Report<'_>) {
     report.error(fields.span_of("check"), format!("cannot use the URL in `check`: {why}"), Some(hint.to_owned()));
 }
 
-fn read_program(fields: &Fields<'_>, report: &mut Report<'_>) -> Program {
-    require_whole_secrets(fields.pairs("env"), report);
+fn read_program(fields: &Fields<'_>) -> Program {
     Program {
         run: fields.string("run").unwrap_or_default(),
         user: fields.string("user"),

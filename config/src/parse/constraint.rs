@@ -168,6 +168,12 @@ fn read_location(table: &Table<'_>, report: &mut Report<'_>) -> Option<Location>
             return None;
         }
     };
+    if let LocationSubject::Pattern { expression, .. } = &subject
+        && let Err(error) = regex_lite::Regex::new(expression)
+    {
+        let message = format!("{expression:?} is not a regular expression: {error}");
+        report.reject_new(fields.span_of("pattern"), message, None);
+    }
     let preference = read_preference(&fields, table, report)?;
     Some(Location {
         id: origin_id("[[location]]", table, report),

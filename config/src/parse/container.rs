@@ -30,11 +30,17 @@ pub(super) fn read(fields: &Fields<'_>, report: &mut Report<'_>) -> Container {
         }
     }
     for (name, value) in fields.pairs("env") {
-        let is_stored = matches!(SecretSource::parse(&value.value), Some(Ok(SecretSource::Stored(_))));
-        if is_stored && !crate::is_secret_file(name.value, &value.value) {
-            let message = format!("the container engine writes the secret in `{}` to its disk", name.value);
-            let hint = format!("if the service can read it from a file, name the variable `{}_FILE`", name.value);
-            report.warning(name.span.clone(), message, Some(hint));
+        let is_kept = fields.choice("engine") == "docker" && !fields.bool("accept-secrets-on-disk");
+        let has_secret = !SecretSource::find_all(&value.value).is_empty();
+        if is_kept && has_secret && !crate::is_secret_file(name.value, &value.value) {
+            let (name, span) = (name.value, name.span.clone());
+            let message = format!(
+                "Docker keeps the secret in `{name}` of {} on its disk, also after its deletion",
+                fields.subject
+            );
+            let hint =
+                format!("use podman, or `{name}_FILE` if the image reads that; or set accept-secrets-on-disk = true");
+            report.reject_new(span, message, Some(hint));
         }
     }
     check_texts(fields, report);
@@ -93,14 +99,17 @@ fn check_texts(fields: &Fields<'_>, report: &mut Report<'_>) {
 pub(super) fn record_data(id: &str, fields: &Fields<'_>, spots: &mut Positions, report: &mut Report<'_>) {
     let mut mounts = Vec::from_iter(fields.texts("mounts").iter().map(|it| (Mount::parse(it.value), &it.span)));
     let options = fields.texts("engine-options");
-    for (at, option) in options.iter().enumerate() {
-        let next = options.get(at + 1).map_or("", |it| it.value);
-        let mount = match option.value.split_once(['=', ' ']).unwrap_or((option.value, next)) {
-            ("-v" | "--volume", value) => Some(Mount::parse(value)),
-            ("--mount", value) => Mount::parse_long(value),
-            _ => None,
-        };
-        mounts.extend(mount.map(|it| (it, &option.span)));
+    for (at, mount) in Mount::in_options(&Vec::from_iter(options.iter().map(|it| it.value))) {
+        if mount.source.is_none() && !mount.is_in_memory() {
+            let hint = format!("add {:?} to `mounts` and to `disposable-mounts` instead", mount.target);
+            report.reject_new(
+                options[at].span.clone(),
+                "each start would leave a volume behind".to_owned(),
+                Some(hint),
+            );
+        } else if !mount.is_in_memory() {
+            mounts.push((mount, &options[at].span));
+        }
     }
     let marks = || fields.texts("shared-mounts").iter().chain(fields.texts("disposable-mounts"));
     let covers = |mark: &Located<&str>, mount: &Mount<'_>| is_within(mount.source.unwrap_or(mount.target), mark.value);

@@ -13,6 +13,15 @@ use crate::report::Report;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+/// Names after `fence_` of the agents that pass passwords to a program as arguments, each with the alternative.
+const REVEALING_AGENTS: [(&str, &str); 2] = [
+    ("ipmilan ipmilanplus idrac imm ilo3 ilo4 ilo5", "use agent = \"ipmi\""),
+    (
+        "apc_snmp cisco_mds eaton_snmp emerson ibmblade ifmib intelmodular ipdu lindypdu tripplite_snmp vmware",
+        "use an agent that logs in with SSH or HTTPS",
+    ),
+];
+
 /// Minimum watchdog timeout assumed here: nodes replace short timeouts by longer ones, depending on `token`.
 const MIN_WATCHDOG_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -45,6 +54,7 @@ pub(super) fn read(
             random_delay: fields.duration("random-delay"),
             enabled: fields.bool("enabled"),
             accepts_lock_out_only: fields.bool(crate::ACCEPT_LOCK_OUT_ONLY),
+            accepts_visible_secrets: fields.bool(crate::ACCEPT_VISIBLE_SECRETS),
             call_limit: fields.integer("call-limit"),
             actions: read_actions(&fields, report),
             ..Device::new(id.clone(), &read_agent(&fields, report))
@@ -57,12 +67,23 @@ pub(super) fn read(
             let hint = "write hexadecimal keys: nodes = { alpha = \"1\", beta = \"2\" }".to_owned();
             report.reject_new(fields.span_of("nodes"), message, Some(hint));
         }
+        check_visible_secrets(&device, &fields, report);
         check_line_breaks(&fields, report);
         check_self_reset(&device, &fields, report);
         order.push(id.clone());
         devices.insert(id, device);
     }
     (devices, order)
+}
+
+fn check_visible_secrets(device: &Device, fields: &Fields<'_>, report: &mut Report<'_>) {
+    let is_agent = |name| device.agent.strip_prefix("fence_") == Some(name);
+    let Some((_, instead)) = REVEALING_AGENTS.iter().find(|it| it.0.split(' ').any(is_agent)) else { return };
+    if !device.accepts_visible_secrets && device.params.values().any(|it| crate::SecretSource::is_reference(it)) {
+        let message = format!("{} shows its secret to all users in the process list", device.agent);
+        let hint = format!("{instead}; or accept the risk: {} = true", crate::ACCEPT_VISIBLE_SECRETS);
+        report.reject_new(fields.span_of("agent"), message, Some(hint));
+    }
 }
 
 /// Raises the timeouts and the call limit of a device whose nodes reset themselves: its agent waits until they have

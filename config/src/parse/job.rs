@@ -18,8 +18,8 @@ pub(super) fn read(file: &Fields<'_>, report: &mut Report<'_>) -> BTreeMap<JobId
         let (Some(name), Some(schedule), Some(with)) = (name, schedule, with) else { continue };
         let text = |option| fields.text(option).map(|text| text.value.to_owned());
         let run = text("run").unwrap_or_default();
-        let job =
-            Job { name: name.clone(), run, schedule, with, user: text("user"), timeout: fields.duration("timeout") };
+        let (env, timeout) = (super::to_map(fields.pairs("env")), fields.duration("timeout"));
+        let job = Job { name: name.clone(), run, schedule, with, user: text("user"), env, timeout };
         jobs.insert(name, job);
     }
     jobs

@@ -69,6 +69,7 @@ pub(super) fn read(
             votes,
             role,
             guest_of: fields.text("guest-of").and_then(|name| ResourceId::new(name.value).ok()),
+            has_all_resources: role == NodeRole::Remote && fields.bool(crate::given_nodes::ALL_RESOURCES),
             standby: fields.bool("standby") || has_attribute("standby"),
             maintenance: fields.bool("maintenance") || has_attribute("maintenance"),
             attributes,

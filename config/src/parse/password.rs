@@ -1,7 +1,9 @@
-//! Warns of passwords that are written into the cluster file. Its copies on the nodes are not encrypted.
+//! Warns of passwords that are written into the cluster file, because its copies on the nodes are not encrypted.
+//! Refuses references to secrets that nothing would replace.
 
 use crate::report::Report;
 use crate::secret::is_password;
+use crate::{Config, SecretSource};
 use toml::de::{DeTable, DeValue};
 
 /// Tables whose values programs get, and which can refer to secrets.
@@ -27,6 +29,44 @@ pub(super) fn report_written(table: &DeTable<'_>, report: &mut Report<'_>) {
             }
         }
     }
+}
+
+/// Reports each reference below the table at `path` that a program would get as it is written.
+pub(super) fn report_references(path: &[&str], table: &DeTable<'_>, config: &Config, report: &mut Report<'_>) {
+    for (name, value) in table {
+        let is_params =
+            name.get_ref() == "values" && table.get("of").and_then(|it| it.get_ref().as_str()) == Some("params");
+        let path = [path, &[if is_params { "params" } else { name.get_ref().as_ref() }]].concat();
+        for item in value.get_ref().as_array().map_or(std::slice::from_ref(value), |all| all) {
+            item.get_ref().as_table().into_iter().for_each(|inner| report_references(&path, inner, config, report));
+            let Some(text) = item.get_ref().as_str() else { continue };
+            // `${secret:-x}` and `${secret:2}` are expansions of the shell.
+            let is_reference = |it: &SecretSource| !it.to_string().split(':').nth(1).is_some_and(is_expansion);
+            let is_container = |name: &str| config.resources.get(name).is_none_or(|it| it.container().is_some());
+            let hint = match path[..] {
+                _ if !SecretSource::find_all(text).iter().any(|(_, it)| it.as_ref().is_ok_and(is_reference)) => {
+                    continue;
+                }
+                // The parser of containers checks these.
+                [_, _, "mounts" | "args" | "engine-options"] => continue,
+                ["resources" | "templates", name, "env", _] if is_container(name) => continue,
+                [_, _, .., "params" | "env", _] | ["alerts", _, "recipients"] if SecretSource::is_reference(text) => {
+                    continue;
+                }
+                [_, _, .., "params" | "env", _] | ["alerts", _, "recipients"] => {
+                    "store the whole value as the secret; only `env` of a container can have it as a part"
+                }
+                [_, _, "start" | "stop"] => "write params = { PASSWORD = \"${secret:NAME}\" }, and use \"$PASSWORD\"",
+                _ => "write env = { PASSWORD = \"${secret:NAME}\" } or the same in `params`, and use \"$PASSWORD\"",
+            };
+            let message = format!("`{}` cannot contain a secret in this form", name.get_ref());
+            report.reject_new(item.span(), message, Some(hint.to_owned()));
+        }
+    }
+}
+
+fn is_expansion(after_colon: &str) -> bool {
+    after_colon.starts_with(['-', '=', '?', '+']) || after_colon.trim_end_matches('}').parse::<u8>().is_ok()
 }
 
 #[cfg(test)]

@@ -58,17 +58,6 @@ fn type_name(value: &DeValue<'_>) -> &'static str {
     }
 }
 
-/// Reports references to secrets within longer values. Only containers get these filled in.
-pub(super) fn require_whole_secrets(pairs: &[(Located<&str>, Located<String>)], report: &mut Report<'_>) {
-    for (name, text) in pairs {
-        if !SecretSource::is_reference(&text.value) && !SecretSource::find_all(&text.value).is_empty() {
-            let message = format!("there is a secret reference inside `{}`: it must be the whole value", name.value);
-            let hint = "store the whole value as a secret; only `env` of a container can have it as a part";
-            report.error(text.span.clone(), message, Some(hint.to_owned()));
-        }
-    }
-}
-
 /// Reader for the values of one option, which is named in error messages.
 pub(super) struct ValueReader<'r, 't> {
     pub(super) report: &'r mut Report<'t>,
@@ -101,10 +90,7 @@ impl ValueReader<'_, '_> {
                 _ => self.texts(value).map(ParsedValue::Texts),
             },
             ValueKind::Texts { max } => self.limited_texts(value, max).map(ParsedValue::Texts),
-            ValueKind::Values => {
-                self.pairs(value).inspect(|it| require_whole_secrets(it, self.report)).map(ParsedValue::Pairs)
-            }
-            ValueKind::Variables => self.pairs(value).map(ParsedValue::Pairs),
+            ValueKind::Values => self.pairs(value).map(ParsedValue::Pairs),
             ValueKind::Words => self.list(value, Self::word).map(ParsedValue::Texts),
             ValueKind::Scores => self.scores(value).map(ParsedValue::Scores),
             ValueKind::Lists => self.lists(value).map(ParsedValue::Lists),

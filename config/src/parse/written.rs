@@ -9,6 +9,7 @@ use super::fields::Fields;
 use super::implied_bans::GUEST_OF;
 use super::setting;
 use super::value::Located;
+use crate::given_nodes::{ALL_RESOURCES, RESTRICTED};
 use crate::meta::MetaAttributes;
 use crate::option::{DEFAULTS, DEFAULTS_OPERATION, DEFAULTS_RESOURCE, NODE, PROPERTIES, Section};
 use crate::position::Positions;
@@ -121,6 +122,7 @@ fn read_node(name: &Located<&str>, fields: &Fields<'_>, kind: NodeKind, report: 
     }
     if fields.choice("role") == "remote" {
         own.values.insert(0, Value::new("#kind", if fields.has(GUEST_OF) { "container" } else { "remote" }));
+        own.values.extend((!fields.bool(ALL_RESOURCES)).then(|| Value::new(RESTRICTED, "true")));
     }
     values::check_set_kinds(fields, &["attributes", "utilization"], report);
     let attributes = std::iter::once(own).chain(values::read_sets(fields, "attributes", report)).collect();

@@ -1,7 +1,7 @@
 //! Step from format 7 to 8. Release 0.1.0 relied on watchdogs in virtual machines, and on a lock-out as the only fence
 //! of any service. Since then, the cluster file must accept both.
 
-use super::{OldChoice, named_tables, to_text};
+use super::{OldChoice, accept, named_tables, to_text};
 use crate::pacemaker_value::parse_boolean;
 use crate::{ACCEPT_LOCK_OUT_ONLY, ACCEPT_PAUSE_RISK, Device, DeviceId};
 use toml_edit::{DocumentMut, InlineTable, Item, TableLike, value};
@@ -27,14 +27,4 @@ pub(super) fn migrate_file(file: &mut DocumentMut) -> Vec<OldChoice> {
         }
     }
     choices
-}
-
-fn accept(table: &mut dyn TableLike, key: &str) {
-    // In an inline table, the space before the brace belongs to the last value.
-    if let Some(last) = table.iter_mut().last().and_then(|(_, it)| it.as_value_mut())
-        && last.decor().suffix().and_then(|it| it.as_str()) == Some(" ")
-    {
-        last.decor_mut().set_suffix("");
-    }
-    table.insert(key, value(true));
 }

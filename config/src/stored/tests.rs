@@ -153,3 +153,14 @@ fn early_marks_and_roll_outs_are_converted() {
         state(["due", "due", "failed", "failed"], json!({ "web": {} }), "nodes.a.role = \"vote-only\"\n")
     );
 }
+
+#[test]
+fn a_file_from_before_the_upgrade_keeps_only_the_old_remote_nodes_open() {
+    let text = "cluster.name = 't'\n[nodes]\na.addresses = ['a']\nold = { addresses = ['o'], role = 'remote' }\n\
+                new = { addresses = ['n'], role = 'remote' }\n[resources.web]\nrun = 'x'\n";
+    let is_kept = |it: &OldChoice| it.to_string() == "all-resources old";
+    let kept = repeat_choices(text, is_kept).unwrap();
+    let config = parse(&kept).config.unwrap();
+    assert_eq!(["old", "new"].map(|it| config.withheld_from(&it.parse().unwrap()).len()), [0, 1]);
+    assert_eq!((config.leftovers.choices.len(), repeat_choices(&kept, is_kept)), (1, None));
+}

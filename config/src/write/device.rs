@@ -51,6 +51,9 @@ impl Writer {
         if device.accepts_lock_out_only {
             table.push_line(crate::ACCEPT_LOCK_OUT_ONLY, "true");
         }
+        if device.accepts_visible_secrets {
+            table.push_line(crate::ACCEPT_VISIBLE_SECRETS, "true");
+        }
         push_call_options(device, &mut table);
         self.push_table(table);
     }

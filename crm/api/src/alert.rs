@@ -2,7 +2,7 @@
 
 use crate::problem::{Handling, ProblemKind, Severity};
 use config::{Alert, AlertProgram, SecretSource, WEBHOOK_COMMAND, secrets_in_line, url_secret};
-use resource_agents::{Invocation, InvocationResult, reason_of, redact_env, redact_values};
+use resource_agents::{Invocation, InvocationResult, reason_of, redact, redact_values};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
@@ -87,7 +87,9 @@ fn escape_reference(value: &str) -> String {
 #[must_use]
 pub fn alert_error(alert: &Alert, finished: &InvocationResult) -> Option<String> {
     let recipients = alert.recipients.iter().flat_map(|it| url_secret(it).into_iter().chain(secrets_in_line(it)));
-    reason_of(&redact_values(&redact_env(&finished.stderr, &alert.env), recipients))
+    let variables = alert.env.iter().filter(|(name, value)| config::is_private(name, value));
+    let secrets = recipients.chain(variables.map(|(_, value)| value.as_str()));
+    reason_of(&redact_values(&redact(&finished.stderr, &alert.env), secrets))
 }
 
 #[cfg(test)]

@@ -104,6 +104,8 @@ pub fn merge_records(records: &mut Vec<AuditRecord>) {
 pub struct ClientClaim {
     /// `true` if an agent runs the client.
     pub is_agent: bool,
+    /// `true` if the cluster file of the request is the active one with changes.
+    pub is_edit: bool,
     /// User and host, such as `alice@laptop`.
     pub from: Option<String>,
     /// Command line without secrets.
@@ -116,6 +118,7 @@ impl ClientClaim {
     pub fn to_header(&self) -> String {
         let all = [
             ("agent", self.is_agent.then_some("")),
+            ("edit", self.is_edit.then_some("")),
             ("from", self.from.as_deref()),
             ("command", self.command.as_deref()),
         ];
@@ -128,7 +131,12 @@ impl ClientClaim {
     pub fn from_header(header: &[u8]) -> ClientClaim {
         let field =
             |name| form_urlencoded::parse(header).find(|it| it.0 == name).map(|it| mask_line(&single_line(&it.1)));
-        ClientClaim { is_agent: field("agent").is_some(), from: field("from"), command: field("command") }
+        ClientClaim {
+            is_agent: field("agent").is_some(),
+            is_edit: field("edit").is_some(),
+            from: field("from"),
+            command: field("command"),
+        }
     }
 }
 

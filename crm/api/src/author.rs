@@ -13,6 +13,9 @@ pub struct Author {
     pub node: NodeId,
     /// Wall clock of that node, milliseconds since 1970.
     pub wall_ms: u64,
+    /// `true` if the user has changed the active file, and not replaced it by one that is kept elsewhere.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_edit: bool,
 }
 
 impl fmt::Display for Author {

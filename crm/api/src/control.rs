@@ -152,6 +152,9 @@ pub enum ControlRequest {
         /// `true` to skip the check of new fence devices and watchdogs (default `false`).
         #[serde(default)]
         force: bool,
+        /// `true` if the text is the active file with changes. It travels in a header, which release 0.1.0 ignores.
+        #[serde(skip)]
+        is_edit: bool,
     },
     /// Sets the node addresses of a cluster file on this node only, while it waits for an address of its own and cannot
     /// join. The node then tries to join again.
@@ -444,7 +447,13 @@ impl ControlRequest {
     /// Returns [`ControlRequest::Apply`] for a client that checks new fence devices by itself.
     #[must_use]
     pub fn apply(text: String, base: Option<ConfigBase>) -> ControlRequest {
-        ControlRequest::Apply { text, base, force: true }
+        ControlRequest::Apply { text, base, force: true, is_edit: false }
+    }
+
+    /// Like [`ControlRequest::apply`], for a text that is the active file with changes.
+    #[must_use]
+    pub fn edit(text: String, base: ConfigBase) -> ControlRequest {
+        ControlRequest::Apply { text, base: Some(base), force: true, is_edit: true }
     }
 }
 
@@ -565,6 +574,10 @@ pub enum ControlResponse {
         /// Active protocol version, which is the format of the cluster file. Release 0.1.0 does not send it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         format: Option<u8>,
+        /// Further state that a backup must keep. Release 0.1.0 does not send it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[schemars(with = "Option<serde_json::Value>")]
+        memory: Option<Box<crate::ClusterMemory>>,
         /// Node of each revoked certificate, by fingerprint.
         revoked: BTreeMap<String, NodeId>,
         /// Removed nodes, each with the term and the index of the version that removed it.

@@ -1,8 +1,9 @@
 //! Founding mark: permission to start a new cluster. Without it, a node that has no state waits for its cluster.
 
-use config::NodeId;
+use crate::Attributes;
+use config::{JobId, NodeId, Overrides, ResourceId};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Command that has left the mark.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,7 +32,28 @@ pub struct FoundingMark {
     /// In a backup: format of its cluster file; `None` in those of release 0.1.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub format: Option<u8>,
+    /// Further state of a restored cluster; `None` in backups of release 0.1.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub memory: Option<Box<ClusterMemory>>,
 }
+
+/// Decisions of operators outside the cluster file, and the databases that have existed. It has no facts that go out of
+/// date, such as the last primary: the data on the hosts may be newer than the backup.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ClusterMemory {
+    /// Overrides, without tickets.
+    pub overrides: Overrides,
+    /// Permanent attributes that rules read, and [`LOST_RECORD`] for each database.
+    pub attributes: Attributes,
+    /// Names under which agents know renamed resources.
+    pub service_names: BTreeMap<ResourceId, ResourceId>,
+    /// Jobs that an operator has suspended.
+    pub suspended_jobs: BTreeSet<JobId>,
+}
+
+/// Value in place of the record of a database in a restored cluster. The agent then creates no new database.
+pub const LOST_RECORD: &str = "restored";
 
 impl FoundingMark {
     /// Name of the file in the key directory of a node.

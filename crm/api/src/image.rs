@@ -14,6 +14,9 @@ pub type FoundImages = BTreeSet<FoundImage>;
 /// Maximum number of images in the report of a host.
 const MAX_IMAGES: usize = 1000;
 
+/// Maximum number of volumes of one image.
+const MAX_VOLUMES: usize = 64;
+
 /// Maximum length of a text in such a report, in bytes.
 const MAX_TEXT: usize = 512;
 
@@ -28,6 +31,9 @@ pub struct FoundImage {
     pub architecture: String,
     /// `true` if a container still runs this content, although the name has got another one.
     pub is_replaced: bool,
+    /// Directories in which the image expects volumes.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub volumes: BTreeSet<String>,
 }
 
 /// Returns the reason why a host that lacks an image cannot run its container.
@@ -79,7 +85,11 @@ pub fn missing_image<'a>(agent: &AgentRef, images: &'a FoundImages) -> Option<&'
 /// Removes the entries that a report must not contain.
 pub fn limit_images(images: &mut FoundImages) {
     let is_plain = |text: &String| text.len() <= MAX_TEXT && text.chars().all(|it| it.is_ascii_graphic());
-    let is_valid = |it: &FoundImage| [&it.name, &it.id, &it.architecture].into_iter().all(is_plain);
+    let is_valid = |it: &FoundImage| {
+        [&it.name, &it.id, &it.architecture].into_iter().all(is_plain)
+            && it.volumes.len() <= MAX_VOLUMES
+            && it.volumes.iter().all(|it| it.len() <= MAX_TEXT && !it.contains(char::is_control))
+    };
     *images = std::mem::take(images).into_iter().filter(is_valid).take(MAX_IMAGES).collect();
 }
 
@@ -119,8 +129,12 @@ mod tests {
         let (_, agent) = config::parse(file).config.unwrap().resources.pop_first().unwrap();
         let compare = |other: &str| {
             let hosts = [("a", "1", "x86_64"), ("b", "2", other), ("c", "1", "x86_64")].map(|(node, id, kind)| {
-                let image =
-                    FoundImage { name: "shop".into(), id: id.into(), architecture: kind.into(), is_replaced: false };
+                let image = FoundImage {
+                    name: "shop".into(),
+                    id: id.into(),
+                    architecture: kind.into(),
+                    ..FoundImage::default()
+                };
                 (NodeId::new(node).unwrap(), FoundImages::from([image]))
             });
             describe_difference(&agent, BTreeMap::from(hosts).iter())

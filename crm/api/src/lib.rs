@@ -32,12 +32,13 @@ pub mod risk;
 mod secret;
 pub mod summary;
 mod text;
+pub mod veil;
 
 pub use attribute::{Attribute, AttributeTarget, Attributes, MAX_ATTRIBUTE_NAME, MAX_ATTRIBUTE_VALUE, MAX_ATTRIBUTES};
 pub use author::Author;
 pub use expected_result::ExpectedResult;
 pub use forced_quorum::{ForcedQuorum, describe_forced_quorum};
-pub use founding::{Founding, FoundingMark};
+pub use founding::{ClusterMemory, Founding, FoundingMark, LOST_RECORD};
 pub use host_report::{HostReport, REPORT_TIMEOUT};
 pub use job::{JobEnd, JobRun};
 pub use outdated_copy::OUTDATED_COPY;

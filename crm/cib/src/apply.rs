@@ -522,10 +522,11 @@ impl Cib {
     /// agent that started it.
     pub fn check_new_config(&self, config: &Arc<Config>) -> Result<(), RefusedChange> {
         let refuse = |what: String, hint: &str| Err(RefusedChange::new(Refusal::Invalid, what, Some(hint)));
-        let stopped = "stop the daemon on every node, replace the file there, and start them again";
         let now = &self.config;
         if config.cluster.name != now.cluster.name {
-            return refuse("this version cannot rename a running cluster".to_owned(), stopped);
+            let (other, own) = (&config.cluster.name, &now.cluster.name);
+            let what = format!("this file is for the cluster {other}, but you are connected to {own}");
+            return refuse(what, "connect to that cluster, or correct `name` in [cluster]");
         }
         secret::check_references(self, config)?;
         self.cluster().may_remove_nodes(config, |node| self.has_failed_mark(node))?;

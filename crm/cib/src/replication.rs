@@ -6,6 +6,7 @@ pub(crate) mod inventory;
 pub(crate) mod joining;
 pub(crate) mod last_known;
 pub(crate) mod lineage;
+mod memory;
 pub(crate) mod protocol;
 pub(crate) mod removals;
 pub(crate) mod strays;

@@ -18,7 +18,7 @@ pub(crate) fn node(name: &str) -> NodeId {
 }
 
 fn somebody() -> Author {
-    Author { user: "alice".to_owned(), node: node("alpha"), wall_ms: 0 }
+    Author { is_edit: false, user: "alice".to_owned(), node: node("alpha"), wall_ms: 0 }
 }
 
 pub(crate) fn web() -> ResourceId {

@@ -30,16 +30,16 @@ pub fn declare_operator() {
 }
 
 /// Describes this program for `paceline audit`.
-fn own_claim() -> ClientClaim {
+fn own_claim(is_edit: bool) -> ClientClaim {
     let mut words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let program = words.next().and_then(|path| path.rsplit('/').next().map(str::to_owned));
     if OPERATOR.get().is_none() {
-        return ClientClaim { is_agent: true, from: None, command: program };
+        return ClientClaim { is_agent: true, is_edit, from: None, command: program };
     }
     let user = std::env::var("SUDO_USER").ok().or_else(|| Some(User::from_uid(getuid()).ok()??.name));
     let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     let command = Some(mask_command(&Vec::from_iter(program.into_iter().chain(words))));
-    ClientClaim { is_agent: false, from: user.map(|user| format!("{user}@{}", host.trim())), command }
+    ClientClaim { is_agent: false, is_edit, from: user.map(|user| format!("{user}@{}", host.trim())), command }
 }
 
 /// Head of a response that may not have arrived yet.
@@ -84,7 +84,10 @@ impl Connection {
         let (path, body) = request.to_http();
         let mut head = Request::post(path).header(HOST, "localhost");
         if request.required_right() != Right::Read {
-            head = head.header(CLAIM_HEADER, own_claim().to_header());
+            head = head.header(
+                CLAIM_HEADER,
+                own_claim(matches!(request, ControlRequest::Apply { is_edit: true, .. })).to_header(),
+            );
         }
         let request = head.body(Full::new(body.into())).map_err(io::Error::other)?;
         let head = self.runtime.block_on(async {

@@ -203,7 +203,7 @@ impl Member {
     /// Returns the author of a client's change.
     pub(crate) fn author(&self, now: Moment, client: ClientId) -> Author {
         let user = self.clients.user_of(client).unwrap_or_else(|| "somebody".to_owned());
-        Author { user, node: self.me.clone(), wall_ms: now.wall_ms }
+        Author { user, node: self.me.clone(), wall_ms: now.wall_ms, is_edit: self.clients.is_editing(client) }
     }
 
     /// Sends a change to the cluster. The client gets its response when the change is complete.

@@ -5,5 +5,6 @@ pub(super) mod electorate;
 pub(super) mod guests;
 pub(super) mod introduction;
 pub(super) mod remote_nodes;
+mod remote_view;
 pub(super) mod ring_settings;
 pub(super) mod unstable;

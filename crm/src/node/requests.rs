@@ -17,6 +17,7 @@ use std::sync::Arc;
 
 impl Node {
     pub(crate) fn handle_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
+        self.member.clients.record_edit(client, matches!(request, ControlRequest::Apply { is_edit: true, .. }));
         if let ControlRequest::Apply { text, .. } | ControlRequest::CheckHosts { text, .. } = &request
             && !self.member.controller.has_parsed(text)
         {
@@ -88,11 +89,11 @@ impl Node {
             ControlRequest::CheckHosts { text, validate } => {
                 host_check::request(member, &mut self.host_checks, &self.remote, now, client, (&text, validate), None)
             }
-            ControlRequest::Apply { text, base, force: false } => {
+            ControlRequest::Apply { text, base, force: false, .. } => {
                 let file = CheckedFile { text: text.clone(), base };
                 host_check::request(member, &mut self.host_checks, &self.remote, now, client, (&text, true), Some(file))
             }
-            ControlRequest::Apply { text, base, force: true } => changes::apply(member, now, client, text, base),
+            ControlRequest::Apply { text, base, force: true, .. } => changes::apply(member, now, client, text, base),
             ControlRequest::ApplyOffline { .. } => Err(offline_refusal()),
             ControlRequest::Preview { command } => {
                 member.request_for_client(now, client, RequestSubject::Command(command))

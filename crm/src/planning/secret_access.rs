@@ -94,6 +94,12 @@ fn find_allowed(cib: &Cib, input: SecretAccess) -> SecretAccess {
             allowed.entry(node.clone()).or_default().extend(names.chain(common.iter().cloned()));
         }
     }
+    for job in cib.config.jobs.values().filter(|it| !it.env.is_empty()) {
+        let parts = cib.definitions.primitives(&job.with);
+        for (node, _) in parts.iter().flat_map(|it| find_hosts(cib, &facts, &constraints, it.as_str())) {
+            allowed.entry(node.clone()).or_default().extend(secrets_named(job.env.values()));
+        }
+    }
     SecretAccess { constraints: Some(constraints), allowed, ..input }
 }
 

@@ -63,7 +63,8 @@ impl<'a> Trial<'a> {
     /// Applies a cluster file, even without quorum. Its new agents have no metadata.
     pub(crate) fn apply_file(&mut self, file: &ProposedFile) -> Result<(), RefusedChange> {
         let text = file.text.clone();
-        let author = Author { user: String::new(), node: self.origin.node.clone(), wall_ms: self.wall_ms };
+        let author =
+            Author { is_edit: false, user: String::new(), node: self.origin.node.clone(), wall_ms: self.wall_ms };
         self.context.quorate = true;
         self.apply(&CibChange::Configure { view: self.context.view, base: None, text, author }, Some(file))?;
         self.context.quorate = self.quorum.quorate;

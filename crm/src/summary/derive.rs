@@ -12,7 +12,7 @@ use api::summary::{
 use cib::{ActiveOverride, Cib, History, NodeState, RECOVERY_TIME, RECOVERY_TIME_ELSEWHERE, RollOut, RollOutStage};
 use config::{Job, NodeId, NodeMode, OnFail, OperationName, ResourceId, Role, RollOutFailure, TargetRole, Ticket};
 use membership::{Quorum, View};
-use resource_agents::{ActionReport, first_error};
+use resource_agents::{ActionReport, FIRST_ERROR, first_error};
 use scheduler::facts::Facts;
 use scheduler::situation::InstanceId;
 use std::collections::BTreeSet;
@@ -438,7 +438,7 @@ fn failures(
                 matches!(definition, Some(config::AgentRef::Service(it)) if !matches!(it, config::Service::Address(_)));
             // The log of a service may be older than its failure, so the reason has its first error already.
             if let Some(line) = first_error(&log).filter(|line| !is_service && !last.contains(&line.text)) {
-                last += &format!("; first error: {}", line.text);
+                last += &format!("; {FIRST_ERROR}{}", line.text);
             }
             let is_excluded =
                 excludes_node(cib, now, resource, history) || schedule.is_some_and(|it| it.standby.contains(node));

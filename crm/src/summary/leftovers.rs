@@ -36,6 +36,13 @@ fn describe(cib: &Cib, choice: &OldChoice) -> Option<(ProblemKind, (String, Stri
             let text = format!("{setting} was removed from the cluster file, because this option no longer exists");
             return Some((ProblemKind::Configuration, (text, String::new())));
         }
+        OldChoice::AllResources(name) => {
+            config.nodes.get(name).filter(|it| it.has_all_resources)?;
+            let text = format!("the remote node {name} may run every resource, and gets their secrets");
+            let change =
+                "after `paceline cluster upgrade`, give it its resources with `prefer`, and remove `all-resources`";
+            return Some((ProblemKind::Configuration, (text, change.to_owned())));
+        }
         OldChoice::PauseRisk(name) => {
             let device = config.devices.get(name).filter(|it| it.parameter(&[ACCEPT_PAUSE_RISK]) == Some("true"))?;
             let check = |node: &NodeId| cib.status.nodes.get(node)?.watchdog.as_ref();

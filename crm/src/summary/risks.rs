@@ -136,6 +136,21 @@ fn add_image_risks(cib: &Cib, risks: &mut Vec<Risk>) {
                 Risk::new(ProblemKind::Resource, format!("{resource} on {node}"), text).with_advice("Get it there")
             }));
         }
+        let images = nodes.clone().flat_map(|(_, status)| &status.images);
+        if let Some(container) = agent.container()
+            && let Some(volume) =
+                container.unmounted_volume(images.filter(|it| it.name == container.image).flat_map(|it| &it.volumes))
+        {
+            let text =
+                format!("{resource} loses what it writes to {volume} at each start: its image has a volume there");
+            let advice = format!(
+                "Copy the data, and mount a directory at {volume}. To list the volumes of earlier starts, run on each node"
+            );
+            risks.push(
+                Risk::new(ProblemKind::Resource, format!("{volume} of {resource}"), text)
+                    .with_remedy(advice, "paceline doctor"),
+            );
+        }
         if let Some(difference) = describe_difference(agent, nodes.map(|(node, status)| (node, &status.images))) {
             let text = format!("{resource} can run in different versions, because {difference}");
             risks.push(Risk::new(ProblemKind::Resource, resource, text).with_remedy(

@@ -294,12 +294,15 @@ impl TrustList {
         serial
     }
 
-    /// Outdates the certificates of members that have left the ring, so that they cannot endorse an authority.
+    /// Outdates the certificates of members that have left the ring, so that they cannot endorse an authority. Revokes
+    /// them when the node has one of a remote node.
     pub(crate) fn outdate_former_members(&mut self, is_member: impl Fn(&NodeId) -> bool) {
         for (_, record) in self.nodes.iter_mut().filter(|(node, _)| !is_member(node)) {
             if let Some(current) = record.current.as_ref().filter(|it| it.role == Role::Member) {
                 record.left_below = record.left_below.max(current.serial.next(0));
                 record.renew_below = record.renew_below.max(record.left_below);
+            } else {
+                record.revoked_below = record.revoked_below.max(record.left_below);
             }
         }
     }

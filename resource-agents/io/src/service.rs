@@ -46,7 +46,9 @@ use crate::process::RunnerOptions;
 use crate::process::lock;
 use config::{Config, ResourceId, Service};
 use record::ServiceRecords;
-use resource_agents::{Exit, InvocationResult, MAX_EXTRA_TIME, Outcome, ServiceAction, ServiceTask, UnitGuards};
+use resource_agents::{
+    Exit, FIRST_ERROR, InvocationResult, MAX_EXTRA_TIME, Outcome, ServiceAction, ServiceTask, UnitGuards,
+};
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::path::PathBuf;
@@ -167,7 +169,7 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
             let output = if has_failed { shared.last_output(task, elapsed).await } else { None };
             let output::LastOutput { text: stdout, first_error } = output.unwrap_or_default();
             if let (Exit::Reported(_, why), Some(error)) = (&mut exit, first_error) {
-                *why += &format!("{}first error: {error}", if why.is_empty() { "" } else { "; " });
+                *why += &format!("{}{FIRST_ERROR}{error}", if why.is_empty() { "" } else { "; " });
             }
             // Sending fails only while the daemon is shutting down.
             let _ = done.send((key, InvocationResult { exit, stdout, stderr: String::new(), elapsed }));

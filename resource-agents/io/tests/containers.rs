@@ -158,6 +158,7 @@ async fn containers_are_judged_by_their_processes() {
         let world = World::new(engine).unwrap();
         is_started_watched_and_stopped(&world).await;
         secrets_reach_the_container_but_not_the_engine(&world).await;
+        only_disposable_volumes_are_deleted(&world).await;
         whatever_was_left_behind_is_replaced(&world).await;
         what_cannot_run_says_why(&world).await;
         a_broken_engine_only_rules_out_an_idle_node(&world).await;
@@ -210,6 +211,21 @@ async fn secrets_reach_the_container_but_not_the_engine(world: &World) {
     let (service, mut node) = (Service::Container(Box::new(container)), world.node());
     assert_eq!(node.ask_within(&service, ServiceAction::Start, TIME_LIMIT).await, (Outcome::Ok, String::new()));
     assert_eq!(node.ask(&service, ServiceAction::Stop).await, (Outcome::Ok, String::new()));
+}
+
+async fn only_disposable_volumes_are_deleted(world: &World) {
+    // The option stands for a `VOLUME` without a mount.
+    let (mounts, options) = (vec!["/cache".to_owned()], ["--network=none", "--volume=/lost"].map(str::to_owned).into());
+    let service = Service::Container(Box::new(Container { mounts, options, check: None, ..world.container() }));
+    let volumes = || Vec::from_iter(world.call(&["volume", "ls", "--quiet"]).unwrap().lines().map(str::to_owned));
+    let (before, mut node) = (volumes(), world.node());
+    for (action, count) in [(ServiceAction::Start, 2), (ServiceAction::Stop, 1)] {
+        assert_eq!(node.ask(&service, action).await, (Outcome::Ok, String::new()));
+        assert_eq!(volumes().len(), before.len() + count, "{action:?}");
+    }
+    let left = volumes().into_iter().find(|it| !before.contains(it)).unwrap();
+    assert_eq!(left.len(), 64, "{left}");
+    world.call(&["volume", "rm", &left]).unwrap();
 }
 
 async fn whatever_was_left_behind_is_replaced(world: &World) {

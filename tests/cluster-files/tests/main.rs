@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 /// Options that the generator never writes, with the reason. `*` stands for all options of a table.
-const NEVER_WRITTEN: [(&str, &str, &str); 35] = [
+const NEVER_WRITTEN: [(&str, &str, &str); 38] = [
     ("[cluster]", "*", ENVIRONMENT),
     ("[quorum]", "*", ENVIRONMENT),
     ("[quorum.arbiter]", "*", ENVIRONMENT),
@@ -15,6 +15,8 @@ const NEVER_WRITTEN: [(&str, &str, &str); 35] = [
     ("[[fencing-level]]", "*", ENVIRONMENT),
     ("[nodes.NAME]", "fencing", ENVIRONMENT),
     ("[nodes.NAME]", "guest-of", ENVIRONMENT),
+    ("[nodes.NAME]", "all-resources", ENVIRONMENT),
+    ("[clones.NAME]", "accept-lost-writes", "it only accepts a risk of two agents"),
     ("[resources.NAME]", "replicas", IMAGE),
     ("[resources.NAME]", "replicas-per-node", IMAGE),
     ("[resources.NAME]", "address", IMAGE),
@@ -27,6 +29,7 @@ const NEVER_WRITTEN: [(&str, &str, &str); 35] = [
     ("[resources.NAME]", "aliases", IMAGE),
     ("[resources.NAME]", "shared-mounts", IMAGE),
     ("[resources.NAME]", "disposable-mounts", IMAGE),
+    ("[resources.NAME]", "accept-secrets-on-disk", IMAGE),
     ("[resources.NAME]", "wait-for", OPTIONAL),
     ("[groups.NAME]", "wait-for", OPTIONAL),
     ("[clones.NAME]", "wait-for", OPTIONAL),

@@ -134,7 +134,11 @@ impl Manager for Paceline {
         let mut text =
             format!("[fencing.far]\nagent = 'fence_hosts'\nparams.directory = '@DIRECTORY@'\nnodes = {names:?}\n");
         for (at, name) in names.iter().enumerate() {
-            let _ = writeln!(text, "[nodes.{name}]\naddresses = ['{}']\nrole = 'remote'", address(at));
+            let _ = writeln!(
+                text,
+                "[nodes.{name}]\naddresses = ['{}']\nrole = 'remote'\nall-resources = true",
+                address(at)
+            );
         }
         for (name, nodes) in resources(size) {
             let _ = writeln!(text, "[resources.{name}]\nagent = 'ocf:bench:File'\nmonitor = '1h'");

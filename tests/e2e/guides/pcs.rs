@@ -71,7 +71,7 @@ pub fn every_command() -> Result<(), String> {
                 wrong.push(error);
             }
             if changes && !is_looked_at {
-                run(sandbox, "apply shop.toml --force")?;
+                run(sandbox, "apply shop.toml --force --yes")?;
             }
         }
         println!("{count} commands");

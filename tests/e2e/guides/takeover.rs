@@ -218,6 +218,8 @@ pub fn with_state() -> Result<(), String> {
     let stop = GUIDE.lines().find(|line| line.contains("-v Stopped")).ok_or("the guide stops no bundle")?;
     shell(&page, "alpha", &stop.replace("NAME", "writer"))?;
     expect_containers(&page, "")?;
+    expect_refusal(&page, "shop.toml", "can lose acknowledged writes")?;
+    shell(&page, "alpha", "sed -i '/^.clones.cache/a accept-lost-writes = true' shop.toml")?;
 
     shell(&page, "alpha", r#"printf '[resources.dlm]\nagent = "ocf:pacemaker:controld"' | cat shop.toml - >dlm.toml"#)?;
     expect_refusal(&page, "dlm.toml", "DLM needs Corosync")?;

@@ -431,7 +431,7 @@ impl Sandbox {
         let mark = self.marks.get() + 1;
         self.marks.set(mark);
         let file = self.write("marked.toml", &self.cluster_file())?;
-        Ok((self.run_on(node, &["apply", &file.to_string_lossy()])?, mark))
+        Ok((self.run_on(node, &["apply", "--yes", &file.to_string_lossy()])?, mark))
     }
 
     /// Replaces the services and applies the cluster file.

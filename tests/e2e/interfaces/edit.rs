@@ -78,7 +78,7 @@ pub fn at_one_time() -> Result<(), String> {
     })
 }
 
-/// On a terminal, a file that is not a draft removes no resource without a question.
+/// No file undoes the change of a command or of another file without a question.
 pub fn old_copy() -> Result<(), String> {
     with(&services(), |sandbox| {
         let terminal = |key: &str, file: &str| format!("echo {key} | script -qec 'paceline apply {file}' /dev/null");
@@ -90,10 +90,25 @@ pub fn old_copy() -> Result<(), String> {
                 ("paceline config show >old.toml", 0, &[]),
                 (&terminal("n", "old.toml"), 0, &["already active"]),
                 (create, 0, &[]),
-                (&terminal("n", "old.toml"), 1, &["This removes 1 of", "later", "nothing was changed"]),
+                (&terminal("n", "old.toml"), 1, &["would undo", "resource later: added", "nothing was changed"]),
                 (&terminal("y", "old.toml --wait"), 0, &["is active as"]),
                 (create, 0, &[]),
-                ("paceline apply old.toml --wait", 0, &["is active as"]),
+                ("paceline apply old.toml --wait", 2, &["resource later: added", "--yes"]),
+                ("grep -v '^# copy' old.toml >own.toml; paceline apply own.toml", 2, &["resource later: added"]),
+                ("paceline apply own.toml --wait --yes", 0, &["would undo", "is active as"]),
+                // The owner of a file may change it in any way.
+                (
+                    "paceline config show >copy.toml; sed s/500ms/700ms/ own.toml | paceline apply -",
+                    0,
+                    &["is active as"],
+                ),
+                ("paceline apply copy.toml", 2, &["every 700ms with default options added"]),
+                ("paceline apply own.toml", 0, &["is active as"]),
+                (
+                    "sed 's/^name *=.*/name = \"staging\"/' own.toml | paceline apply - --yes",
+                    1,
+                    &["staging", "connected to e2e"],
+                ),
                 (create, 0, &[]),
                 (draft, 0, &[]),
                 (&terminal("n", "draft.toml"), 0, &["is active as"]),

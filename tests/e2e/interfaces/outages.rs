@@ -19,6 +19,7 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 const TABLES: &str = r#"[nodes.r1]
 addresses = ["10.77.0.9"]
 role = "remote"
+all-resources = true
 [fencing.r1]
 agent = "fence_hosts"
 nodes = ["r1"]

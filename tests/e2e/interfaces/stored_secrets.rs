@@ -10,7 +10,7 @@ use std::process::Command;
 /// Part of all values.
 const PLANTED: &str = "Vk3Planted";
 
-const REMOTE_NODE: &str = r#"dc-deadtime = "5s"
+pub const REMOTE_NODE: &str = r#"dc-deadtime = "5s"
 [nodes.far]
 addresses = ["10.77.0.5"]
 role = "remote"
@@ -57,7 +57,7 @@ pub fn expect_in_no_file(hosts: &Hosts, nodes: &[&str], text: &str) -> Result<()
 }
 
 /// Returns `true` if the daemon of the remote node has this text in its memory.
-fn is_in_remote_daemon(hosts: &Hosts, text: &str) -> Result<bool, String> {
+pub fn is_in_remote_daemon(hosts: &Hosts, text: &str) -> Result<bool, String> {
     let pid = hosts.run(FAR, &["systemctl", "show", "--value", "-p", "MainPID", "pacelined"])?;
     let process = hosts.root_of(FAR)?.join("proc").join(pid.trim());
     let maps = fs::read_to_string(process.join("maps")).map_err(|error| error.to_string())?;
@@ -72,7 +72,7 @@ fn is_in_remote_daemon(hosts: &Hosts, text: &str) -> Result<bool, String> {
 }
 
 /// Runs a script on a host, in the shared directory.
-fn shell(hosts: &Hosts, node: &str, script: &str) -> Result<String, String> {
+pub fn shell(hosts: &Hosts, node: &str, script: &str) -> Result<String, String> {
     let prepare = format!("cd {}; export PACELINE_SOCKET=$PWD/bundle/{node}/control.sock", hosts.directory.display());
     hosts.run(node, &["sh", "-ec", &format!("{prepare}\n{script}")])
 }
@@ -107,7 +107,7 @@ prefer = { beta = 100, far = "never" }
     let script = format!(
         "echo {PLANTED}-box | paceline secret set box
          paceline config show | cat - box.toml >next.toml; paceline apply next.toml
-         sed s/KEY_FILE/KEY/ next.toml >plain.toml; paceline validate plain.toml 2>&1 | grep 'to its disk'
+         (sed s/KEY_FILE/KEY/ next.toml; echo engine=\\\"docker\\\") | paceline validate - 2>&1 | grep 'on its disk'
          timeout 60 sh -c 'until paceline logs box | grep got.box; do sleep 1; done'
          if grep -rlsF -D skip {PLANTED} /var/lib/containers /run/containers >&2; then false; fi
          echo {PLANTED}-box2 | paceline secret set box
@@ -202,23 +202,31 @@ pub fn restored() -> Result<(), String> {
         run(&format!("{set}; ! grep -rs -D skip {PLANTED} box"), 0, "stored on a quorum")?;
         let lose_key = "cd box/beta/keys; until mv secrets.key ..; do sleep .1; done";
         run(&format!("timeout 20 sh -c '{lose_key}; until cmp secrets.key ../secrets.key; do sleep .2; done'"), 0, "")?;
+        run("paceline resource create off run='sleep 1d'; paceline resource disable off --wait", 0, "")?;
         let backup = "paceline cluster backup backup --ca box/ca --yes";
         run(backup, 2, "--key FILE")?;
         run(&format!("{backup} --key ./backup"), 2, "its own key")?;
-        run(&format!("{backup} --key wrong; {backup} --key key; ! zcat backup | grep -F -e {PLANTED} -f key"), 0, "")?;
+        run(
+            &format!(
+                "{backup} --key wrong; {backup} --key key; ! zcat backup | grep -aF -e {PLANTED} -e PRIVATE -f key"
+            ),
+            0,
+            "",
+        )?;
         NODES.iter().try_for_each(|node| sandbox.sandbox("kill", node))?;
         for node in NODES {
             let restore = format!("paceline cluster restore backup --name {node} --directory {node} --no-start --yes");
             run(&restore, 2, "--key FILE")?;
             run(&format!("{restore} --key wrong"), 1, "another key")?;
             // In a tie, the state of the first node would win.
-            let option = if node == "gamma" { "--key key" } else { "--without-secrets" };
+            let option = if node == "gamma" { "--key key" } else { "--key key --without-secrets" };
             run(&format!("test ! -e {node}; {restore} {option}; ! grep -r {PLANTED} {node}"), 0, "")?;
             run(&format!("rm -r box/{node}/state/* box/{node}/keys; cp -a {node}/keys box/{node}"), 0, "")?;
         }
         NODES.iter().try_for_each(|node| sandbox.sandbox("start", node))?;
         sandbox
             .wait_for_status("alpha", "all nodes", |status| NODES.iter().all(|node| watch::is_online(status, node)))?;
+        run("paceline status", 0, "paceline resource enable off")?;
         sandbox.check_cluster(&NODES)?;
         run(&set, 0, "already has this value")?;
         run("paceline secret delete db; paceline secret list", 0, "there are no secrets")

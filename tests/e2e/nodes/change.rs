@@ -297,7 +297,7 @@ pub fn a_fourth_node() -> Result<(), String> {
         return Err(format!("a removed node caused a new view\n{}", daemons.logs()));
     }
     daemons.places.insert("delta", place);
-    daemons.apply("gamma")?;
+    daemons.ask("gamma", &["apply", &daemons.file()?.to_string_lossy(), "--yes"])?;
     daemons.wait_for_log("delta", "was revoked; the node needs new keys")?;
     daemons.restore_keys("delta", "alpha")?;
     daemons.wait_for_view(&NAMES)

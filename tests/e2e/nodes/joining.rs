@@ -298,8 +298,9 @@ fn remove_authority(machines: &mut Machines) -> Result<(), String> {
     let file = machines.home("cluster.toml").display().to_string();
     fs::write(&file, machines.ask("alpha", &["config", "show"])?).map_err(|error| error.to_string())?;
     machines.ask("alpha", &["node", "remove", "beta", "--file", &file])?;
-    machines.ask("alpha", &["apply", &file, "--yes"])?;
-    machines.until("delta", "the risk", |status| status.contains("beta can still sign certificates"))
+    let printed = machines.ask("alpha", &["apply", &file, "--yes"])?;
+    let is_replaced = printed.contains("the old authority is no longer trusted");
+    is_replaced.then_some(()).ok_or(format!("the host that the file lacks can still sign certificates:\n{printed}"))
 }
 
 /// One host is lost, then all are. Each is restored from the same backup.

@@ -10,7 +10,7 @@ use std::time::Duration;
 /// Makes the last node vote-only.
 const VOTE_ONLY: &str = "role = \"vote-only\"\n";
 const TWO_NODE: &str = "[quorum]\ntwo-node = true\n";
-const FAR: &str = "[nodes.far]\naddresses = [\"127.0.0.9\"]\nrole = \"remote\"\n";
+const FAR: &str = "[nodes.far]\naddresses = [\"127.0.0.9\"]\nrole = \"remote\"\nall-resources = true\n";
 
 /// Program that comes with the library for wrong clocks.
 pub const FAKETIME: &str = "/usr/bin/faketime";

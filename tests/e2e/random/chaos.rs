@@ -28,7 +28,8 @@ const REST: Duration = Duration::from_secs(60);
 const FIVE: [&str; 5] = ["alpha", "beta", "gamma", "delta", "epsilon"];
 
 /// Remote node, which runs the same services as the members and has the same faults.
-const REMOTE: (&str, &str) = ("far", "[nodes.far]\naddresses = [\"127.0.0.9\"]\nrole = \"remote\"\n");
+const REMOTE: (&str, &str) =
+    ("far", "[nodes.far]\naddresses = [\"127.0.0.9\"]\nrole = \"remote\"\nall-resources = true\n");
 
 /// Name of a guest, which runs the same services too.
 const GUEST: &str = "inner";
@@ -38,6 +39,7 @@ const GUEST_TABLES: &str = r#"
 [nodes.inner]
 addresses = ["127.0.0.10"]
 role      = "remote"
+all-resources = true
 guest-of  = "box"
 [resources.box]
 start = """cd @DIRECTORY@; echo start box $PACELINE_NODE >>calls; rm -rf inner/run; mkdir -p inner/run

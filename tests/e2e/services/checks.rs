@@ -51,9 +51,9 @@ pub fn with_urls() -> Result<(), String> {
 
 /// Test: `paceline logs` and the first error have the output of programs, also after a restart of the daemon.
 pub fn output_of_programs() -> Result<(), String> {
-    let resources = "[resources.clock]\nrun = 'n=0; while echo tick $((n += 1)) $KEY; do sleep 0.1; done'\n\
-                     env.KEY = 'hunter2'\nprefer.beta = 'mandatory'\n\
-                     [resources.broken]\nrun = 'sleep 1; echo cannot use $KEY >&2; exit 1'\nenv.KEY = 'hunter2'\n";
+    let resources = "[resources.clock]\nrun = 'n=0; while echo tick $((n += 1)) $TOKEN; do sleep 0.1; done'\n\
+                     env.TOKEN = 'hunter2'\nprefer.beta = 'mandatory'\n\
+                     [resources.broken]\nrun = 'sleep 1; echo cannot use $TOKEN >&2; exit 1'\nenv.TOKEN = 'hunter2'\n";
     sandbox::with(resources, |sandbox| {
         let error = "first error: cannot use ***";
         sandbox.wait_for_status("alpha", error, |status| status.to_string().contains(error))?;
@@ -79,8 +79,8 @@ pub fn in_a_container() -> Result<(), String> {
          tar -C image -c . | podman import - localhost/{name}"
     );
     let resource = format!(
-        "[resources.{name}]\nimage = 'localhost/{name}'\ncheck = 'http://localhost:8099/sh'\nenv.KEY = 'hunter2'\n\
-         run = 'trap exit TERM; echo hello $KEY; busybox httpd -p 8099 -h /bin; busybox sleep 600 & wait'\n\
+        "[resources.{name}]\nimage = 'localhost/{name}'\ncheck = 'http://localhost:8099/sh'\nenv.TOKEN = 'hunter2'\n\
+         run = 'trap exit TERM; echo hello $TOKEN; busybox httpd -p 8099 -h /bin; busybox sleep 600 & wait'\n\
          engine-options = ['--network=none', '--runtime=runc', '--pids-limit=0', '--ulimit=nofile=1024:1024', \
          '--ulimit=nproc=4096:4096']\n"
     );

@@ -32,7 +32,7 @@ pub fn follow_their_resource() -> Result<(), String> {
         sandbox.wait_for_status("alpha", "the failed job", is_failed)?;
         sandbox
             .run_on("alpha", &["health"])?
-            .expect_output(1, &["job broken failed on beta: exit status 3: no space left"])?;
+            .expect_output(1, &["job broken failed on beta: exit status 3; last output: no space left"])?;
         sandbox.run_on("alpha", &["job", "status", "broken"])?.expect_output(0, &["requested by", "no space left"])?;
 
         let began = Instant::now();

@@ -24,7 +24,7 @@ const RESOURCES: [(&str, u8, &str); 4] = [
         "container",
         3,
         "image = 'localhost/base:1'\nengine-options = ['--network=host']\n\
-        run = 'echo no disk $A >&2'\ncheck = 'false'\nenv.A = 'hunter2'",
+        run = 'echo no disk $PASSWORD >&2'\ncheck = 'false'\nenv.PASSWORD = 'hunter2'",
     ),
 ];
 

@@ -2,8 +2,6 @@
 
 use crate::harness::echo::{self, EchoClient};
 use crate::harness::sandbox::{Sandbox, with};
-use std::fs;
-use std::path::Path;
 use std::time::Duration;
 
 /// Files that the test requires.
@@ -44,7 +42,7 @@ pub fn unnoticed() -> Result<(), String> {
     with(&services("site", "web", &agent), |sandbox| {
         sandbox.paceline("alpha", &["wait"])?;
         let node = sandbox.status("alpha")?["resources"][0]["nodes"][0].as_str().unwrap_or_default().to_owned();
-        let state = |name: &str| Path::new("/run/resource-agents").join(format!("Dummy-{name}.state"));
+        let state = |name: &str| sandbox.dir.join(format!("{node}/run/resource-agents/Dummy-{name}.state"));
         let client = EchoClient::start(sandbox);
         let output = sandbox.paceline("gamma", &["resource", "rename", "web", "shop", "--wait"])?;
         if !output.contains("web is now called shop; it keeps running") {
@@ -55,7 +53,7 @@ pub fn unnoticed() -> Result<(), String> {
         expect_running(sandbox, ["shop", &other], &node)?;
         let count = client.expect_no_interruption()?;
         println!("{count} requests were answered while three resources got other names");
-        if fs::exists("/run/resource-agents").is_ok_and(|exists| exists) && !state(&agent).exists() {
+        if !state(&agent).exists() {
             return Err("the agent was called with another name".to_owned());
         }
         // After a restart, the agent knows the new name.

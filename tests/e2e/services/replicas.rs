@@ -151,7 +151,7 @@ disposable-mounts = ["/srv/shop"]
 const REMOTE_IMAGE: &str = r#"paceline sandbox up - --wait <<END
 cluster.name = "inner"
 nodes.near.addresses = ["near"]
-nodes.far = { addresses = ["far"], role = "remote" }
+nodes.far = { addresses = ["far"], role = "remote", all-resources = true }
 resources.one = { image = "localhost/shop:3", engine-options = ["--network=host"], prefer.far = "mandatory" }
 END
 podman tag localhost/shop:2 localhost/shop:3

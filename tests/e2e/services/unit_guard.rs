@@ -252,7 +252,9 @@ pub fn with_package() -> Result<(), String> {
 /// A remote node has guards too. A read-only `/etc` keeps neither them nor the cluster from working, and the cluster
 /// starts a unit only on the node of a managed unit that it requires.
 pub fn on_remote_node() -> Result<(), String> {
-    let file = format!("{NODE}{POWER}[resources.back]\nagent = 'systemd:back'\nprefer = {{ alpha = 100 }}\n");
+    let file = format!(
+        "{NODE}all-resources = true\n{POWER}[resources.back]\nagent = 'systemd:back'\nprefer = {{ alpha = 100 }}\n"
+    );
     let hosts = Hosts::with_systemd("guard-remote", &file, |machine| write_units(machine, ""))?;
     let paceline = |line: &str| hosts.paceline("alpha", &Vec::from_iter(line.split(' ')));
     let expect_refusal = |unit: &str| {

@@ -27,7 +27,7 @@ pub(super) fn host_name(host: usize) -> &'static str {
 pub(crate) fn site_tables(hosts: &[usize]) -> String {
     let names: Vec<&str> = hosts.iter().map(|host| host_name(*host)).collect();
     let nodes = hosts.iter().map(|&host| {
-        let role = if host < MACHINES.len() { "" } else { "role = \"remote\"\n" };
+        let role = if host < MACHINES.len() { "" } else { "role = \"remote\"\nall-resources = true\n" };
         format!("[nodes.{}]\naddresses = [\"10.0.0.{}\"]\n{role}", host_name(host), host + 1)
     });
     let nodes: String = nodes.collect();

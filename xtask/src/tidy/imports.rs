@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 /// External crates that a pure package may use, because they do no I/O.
-const PURE_OUTSIDE: [&str; 29] = [
+const PURE_OUTSIDE: [&str; 30] = [
     "aes",
+    "aho-corasick",
     "base64",
     "bincode",
     "bytes",

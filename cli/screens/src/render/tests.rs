@@ -474,7 +474,7 @@ fn jobs_show_their_last_result_and_the_next_time() {
         runs,
     };
     let failed = end(Some("exit status 3"), "copying 7 files\nno space\x1b[2J left\n");
-    let ada = Author { user: "ada".to_owned(), node: node("alpha"), wall_ms: NOW };
+    let ada = Author { is_edit: false, user: "ada".to_owned(), node: node("alpha"), wall_ms: NOW };
     let jobs = vec![
         job("backup", vec![run(1, None, end(None, "")), run(2, Some(ada), failed)]),
         job("cleanup", Vec::new()),

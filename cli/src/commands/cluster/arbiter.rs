@@ -37,7 +37,7 @@ pub(super) fn add(address: &str, fingerprint: &[u8; 32], context: &Context<'_>) 
     let mut client = context.connect()?;
     let (before, base) = client.request_config_text()?;
     let file = with_arbiter(&before, address, &config::format_fingerprint(fingerprint))?;
-    client.request_change(&ControlRequest::apply(file.clone(), Some(base)))?;
+    client.request_change(&ControlRequest::edit(file.clone(), base))?;
     context.output.line(&format!("waiting for the vote of the arbiter at {address}"));
     let began = Instant::now();
     while began.elapsed() < VOTE_TIMEOUT {
@@ -50,7 +50,7 @@ pub(super) fn add(address: &str, fingerprint: &[u8; 32], context: &Context<'_>) 
         std::thread::sleep(Duration::from_millis(200));
     }
     let (active, base) = client.request_config_text()?;
-    let is_undone = active == file && client.request_change(&ControlRequest::apply(before, Some(base))).is_ok();
+    let is_undone = active == file && client.request_change(&ControlRequest::edit(before, base)).is_ok();
     let result = if is_undone { "the previous cluster file is active again" } else { "it stays in the cluster file" };
     Err(Failure::refused(format!("the arbiter at {address} does not vote; {result}"))
         .hint("check that all nodes reach this address with UDP; for the cause, see: paceline events"))

@@ -1,5 +1,5 @@
 //! `paceline cluster backup` and `restore`: the cluster file, the authority that signs the keys of nodes, the
-//! revocations and removals, and the encrypted secrets, in one file. With it, any host can replace any node.
+//! revocations and removals, the overrides and the secrets, in one file. With it, any host can replace any node.
 
 use super::machine::HostOptions;
 use super::{create_private_dir, write_private_file};
@@ -9,12 +9,13 @@ use crate::commands::question::{Subject, host_name};
 use crate::commands::run_options::RunOptions;
 use crate::commands::secret::{request_secrets, request_values};
 use api::control::{ControlRequest, ControlResponse};
-use api::{Founding, FoundingMark};
+use api::replication::REPLICATION;
+use api::{ClusterMemory, Founding, FoundingMark, LOST_RECORD};
 use certificates::Role;
 use client::archive::{pack, unpack};
 use client::{Failure, REPLY_TIMEOUT};
-use config::SecretValues;
 use config::stored::{PRESENT, migrate};
+use config::{AgentRef, Config, SecretValue, SecretValues};
 use membership_io::{Authority, durable};
 use resource_agents_io::SecretKey;
 use std::collections::BTreeMap;
@@ -26,6 +27,9 @@ const CLUSTER_FILE: &str = "cluster.toml";
 
 const TRUST_LIST: &str = "trust.json";
 
+/// Only file of a backup with a key. It has all others, encrypted like secrets.
+const SEALED_FILE: &str = "encrypted";
+
 /// File names of the authority, as in [`Authority::save`].
 const AUTHORITY_FILES: [&str; 2] = ["ca.pem", "ca.key"];
 
@@ -36,8 +40,7 @@ pub(crate) struct Backup {
     /// Directory of the cluster's certificate authority
     #[arg(long, value_name = "DIR", default_value = "/etc/paceline/ca")]
     ca: PathBuf,
-    /// File with the key that encrypts the secrets in the backup; a missing file is created. Required if the cluster
-    /// has secrets
+    /// File with the key that encrypts the backup; a missing file is created. Required if the cluster has secrets
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
     #[command(flatten)]
@@ -52,11 +55,11 @@ pub(crate) struct Restore {
     /// certificates and invite hosts
     #[arg(long)]
     with_authority: bool,
-    /// File with the key that decrypts the secrets in the backup
+    /// File with the key that decrypts the backup
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
     /// Skip the secrets in the backup: other nodes still have them, or you set them again
-    #[arg(long, conflicts_with = "key")]
+    #[arg(long)]
     without_secrets: bool,
     #[command(flatten)]
     machine: HostOptions,
@@ -66,8 +69,8 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
     let trust = super::keys::load_authority(&args.ca, context)?.trust_list().clone();
     let mut client = context.connect()?;
     let mut mark = match client.request(&ControlRequest::Revocations, REPLY_TIMEOUT)? {
-        ControlResponse::Revocations { format, revoked, removed } => {
-            FoundingMark { founding: Founding::Restore, revoked, removed, secrets: None, format }
+        ControlResponse::Revocations { format, memory, revoked, removed } => {
+            FoundingMark { founding: Founding::Restore, revoked, removed, secrets: None, format, memory }
         }
         other => return Err(Failure::unexpected(&other)),
     };
@@ -87,24 +90,31 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
     // A secret may have been set since.
     check_key(args, !secrets.is_empty())?;
     mark.secrets = args.key.as_deref().map(|key| seal_secrets(key, &secrets)).transpose()?.flatten();
-    let create_archive = || {
-        let mut files = vec![(CLUSTER_FILE, text.into_bytes()), (FoundingMark::FILE, mark.to_json().into_bytes())];
-        files.push((TRUST_LIST, serde_json::to_vec(&trust)?));
-        for name in AUTHORITY_FILES {
-            files.push((name, fs::read(args.ca.join(name))?));
-        }
-        pack("paceline-backup", &files)
+    let read = |name| {
+        fs::read_to_string(args.ca.join(name)).map_err(|error| Failure::cannot("read", &args.ca.join(name), error))
     };
-    write_private_file(&args.file, create_archive().map_err(|error| Failure::cannot("write", &args.file, error))?)?;
-    context.output.print(&format!(
-        "{shown} contains the cluster file and the key of the certificate authority. Anyone who has it can join the \
-         cluster and read its passwords: keep it in a safe place that is not on a node.\nIt has no overrides: after a \
-         restore of all nodes, disabled resources start, and standby, maintenance mode and bans end.\nOn a new host: paceline \
-         cluster restore {shown} --name NODE\n"
-    ));
-    if let Some(key) = args.key.as_deref().filter(|_| !secrets.is_empty()).map(Path::display) {
-        context.output.line(&format!("To restore the secrets, add --key {key}. Keep this key apart from the backup."));
+    let trust = serde_json::to_string(&trust).expect("the list can be written as JSON");
+    let mut files = vec![(CLUSTER_FILE, text), (FoundingMark::FILE, mark.to_json()), (TRUST_LIST, trust)];
+    for name in AUTHORITY_FILES {
+        files.push((name, read(name)?));
     }
+    if let Some(key) = &args.key {
+        let named = files.drain(..).map(|(name, text)| (name.parse().expect("a valid name"), SecretValue::new(text)));
+        files = Vec::from_iter(seal_secrets(key, &named.collect())?.map(|sealed| (SEALED_FILE, sealed)));
+    }
+    let archive =
+        pack("paceline-backup", &Vec::from_iter(files.into_iter().map(|(name, text)| (name, text.into_bytes()))));
+    write_private_file(&args.file, archive.map_err(|error| Failure::cannot("write", &args.file, error))?)?;
+    context.output.print(&match args.key.as_deref().map(Path::display) {
+        Some(key) => format!(
+            "{shown} is encrypted, and cannot be restored without {key}. Keep the two apart, and not on a node.\nOn a \
+             new host: paceline cluster restore {shown} --key {key} --name NODE\n"
+        ),
+        None => format!(
+            "{shown} is not encrypted. Anyone who has it can join the cluster and read its passwords: keep it in a safe \
+             place that is not on a node, or add --key.\nOn a new host: paceline cluster restore {shown} --name NODE\n"
+        ),
+    });
     Ok(())
 }
 
@@ -150,13 +160,17 @@ fn open_secrets(args: &Restore, sealed: Option<String>) -> Result<Option<SecretV
 pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failure> {
     let Restore { file, with_authority, machine, .. } = args;
     machine.expect_fresh()?;
-    let files = read_backup(file)?;
+    let files = read_backup(file, args.key.as_deref())?;
     let mut mark: FoundingMark = serde_json::from_str(&files[FoundingMark::FILE])
         .map_err(|error| Failure::cannot("read the revoked certificates in", file, error))?;
     let text = &migrate(&files[CLUSTER_FILE], mark.format.take().unwrap_or(membership::FIRST_PROTOCOL), PRESENT);
     let config = config::parse_stored(text)
         .config
         .ok_or_else(|| Failure::refused(format!("this version cannot read the cluster file in {}", file.display())))?;
+    if mark.memory.is_none() {
+        context.output.note("this backup has no overrides: after a restore of all nodes, disabled resources start");
+        mark.memory = Some(assume_databases(&config).into());
+    }
     machine.check_host(config.cluster.port, context)?;
     let node = machine.name()?;
     if !config.nodes.contains_key(&node) {
@@ -166,9 +180,9 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     }
     if config.is_remote(&node) && (args.key.is_some() || *with_authority) {
         return Err(Failure::usage(format!(
-            "this host was not changed: the remote node {node} cannot restore secrets or the authority"
+            "this host was not changed: the remote node {node} must not have the secrets or the authority"
         ))
-        .hint("omit --key and --with-authority here, and use them on a member"));
+        .hint(format!("delete the backup and its key here, and run on a member: paceline cluster invite {node}")));
     }
     let secrets = open_secrets(args, mark.secrets.take().filter(|_| !config.is_remote(&node)))?;
     if machine.has_other_address(&config.nodes[&node].addresses) {
@@ -217,6 +231,7 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     let mark = (role == Role::Member).then_some(mark);
     let keys =
         authority.issue_as(&node, role).map_err(|error| Failure::refused("cannot create the keys").because(error))?;
+    let text = if mark.is_some() { text } else { &config::file_for_remote_nodes(text) };
     machine.write_node_files(&node, &keys, text, mark.as_ref())?;
     let last_state = machine.stop_pacemaker(context)?;
     if machine.start_daemon(context)? {
@@ -259,12 +274,33 @@ fn add_missing_secrets(mut secrets: SecretValues, context: &Context<'_>) -> Resu
     Ok(())
 }
 
+/// Returns the memory for a backup of release 0.1.0, which has none: each database of its file may have existed.
+fn assume_databases(config: &Config) -> ClusterMemory {
+    let is_database = |it: &AgentRef| matches!(it, AgentRef::Ocf { provider, kind } if provider == "paceline" && kind == "postgresql");
+    let databases = config.resources.iter().filter(|(_, it)| is_database(it));
+    let mut memory = ClusterMemory::default();
+    memory
+        .attributes
+        .cluster
+        .extend(databases.map(|(name, _)| (format!("{REPLICATION}{name}"), LOST_RECORD.to_owned())));
+    memory
+}
+
 /// Returns the files in a backup by name. All required files are present.
-fn read_backup(path: &Path) -> Result<BTreeMap<String, String>, Failure> {
+fn read_backup(path: &Path, key: Option<&Path>) -> Result<BTreeMap<String, String>, Failure> {
     let failed = || Failure::refused(format!("{} is not a cluster backup", path.display()));
     let files = File::open(path).and_then(unpack).map_err(|error| failed().because(error))?;
     let texts = files.into_iter().filter_map(|(name, text)| Some((name, String::from_utf8(text).ok()?)));
-    let texts: BTreeMap<String, String> = texts.collect();
+    let mut texts: BTreeMap<String, String> = texts.collect();
+    if let Some(sealed) = texts.remove(SEALED_FILE) {
+        let key = key.ok_or_else(|| {
+            Failure::usage(format!("this host was not changed: {} is encrypted", path.display()))
+                .hint("add --key FILE on a member; never copy the key to a remote node, but invite that node again")
+        })?;
+        let files = SecretKey::load(key).and_then(|it| it.open(&sealed));
+        let files = files.map_err(|error| Failure::cannot("decrypt the backup with", key, error))?;
+        texts.extend(files.into_iter().map(|(name, text)| (name.to_string(), text.expose().to_owned())));
+    }
     match [CLUSTER_FILE, TRUST_LIST, FoundingMark::FILE]
         .iter()
         .chain(&AUTHORITY_FILES)

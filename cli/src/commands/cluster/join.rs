@@ -187,7 +187,7 @@ fn admit_host(
                 let why = "its name would be its plug at a fence device, so the invitation must name it";
                 return Err(Failure::refused(format!("{why}: paceline cluster invite --remote {node}")));
             }
-            client.request_change(&ControlRequest::apply(file.clone(), Some(base)))?;
+            client.request_change(&ControlRequest::edit(file.clone(), base))?;
             if config.quorum.two_node && !is_remote {
                 context.output.line(&format!("`two-node` is removed: until {node} votes, both other nodes must run"));
             }
@@ -266,7 +266,7 @@ fn give_vote(node: &NodeId, client: &mut Client) -> Result<(), Failure> {
         if config.nodes.get(node).is_some_and(|node| node.votes > 0) {
             return Ok(());
         }
-        match client.request_change(&ControlRequest::apply(with_vote(&text, node)?, Some(base))) {
+        match client.request_change(&ControlRequest::edit(with_vote(&text, node)?, base)) {
             // The change can fail while the members agree on a view or on the votes.
             Err(_) if began.elapsed() < JOIN_TIMEOUT => std::thread::sleep(RETRY_PAUSE),
             done => return done.map(drop),

@@ -7,6 +7,7 @@ use api::control::{CertificateReport, ControlRequest, KeyChange, KeysReport, Rev
 use api::join_names;
 use api::problem::ProblemKind;
 use client::{Client, Failure, request_dry_run, wall_ms};
+use config::Config;
 use config::NodeId;
 use membership_io::{Authority, IdentityError};
 use screens::render::text::{cell, clean, wrap};
@@ -264,6 +265,27 @@ fn check_owner(certificate: &str, node: &NodeId, report: &KeysReport) -> Result<
         }
         None => Ok(()),
     }
+}
+
+/// Ends the rights of the nodes that a new cluster file has removed, or turned from members into remote nodes. The
+/// members revoke the certificate of such a remote node when it has its new one.
+pub(in crate::commands) fn retire_former_nodes(
+    old: &Config,
+    new: &Config,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
+    for node in old.nodes.keys() {
+        if !new.nodes.contains_key(node) {
+            revoke_removed(node.as_str(), context)?;
+        } else if new.is_remote(node) && !old.is_remote(node) {
+            let mut client = context.connect()?;
+            if client.request_keys()?.1.signers().any(|(it, _)| it == node) {
+                context.output.line(&format!("{node} has the key of the certificate authority, so it is replaced"));
+                replace_authority(RunOptions::default(), &mut client, context)?;
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Revokes the certificates of a node that was removed, and replaces the authority if its host could sign new ones.

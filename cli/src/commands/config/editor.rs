@@ -3,7 +3,7 @@
 use super::request_draft;
 use crate::cluster_file::ClusterFile;
 use crate::commands::Context;
-use crate::commands::apply::{ApplyOptions, apply_file};
+use crate::commands::apply::{ApplyOptions, Origin, apply_file};
 use crate::commands::new_file::create_file;
 use crate::commands::new_file::create_private_dir;
 use crate::commands::question::wants_to;
@@ -31,7 +31,7 @@ pub(super) fn run(mut how: ApplyOptions, context: &Context<'_>) -> Result<(), Fa
     let result = edited.and_then(|file| {
         if is_edited || how.json {
             // The operator may have deleted the line with the base.
-            return apply_file(file, draft::read_base(&text), &how, context);
+            return apply_file(file, Origin::of_file(draft::read_base(&text)), &how, context);
         }
         context.output.line("nothing changed: the file was not edited");
         Ok(())

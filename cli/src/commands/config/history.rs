@@ -2,13 +2,14 @@
 
 use crate::cluster_file::{ClusterFile, STANDARD_INPUT};
 use crate::commands::Context;
-use crate::commands::apply::{self, apply_file};
+use crate::commands::apply::{self, Origin, apply_file};
 use crate::commands::edit::toml_to_json;
 use crate::draft::{DraftBase, add_base};
 use api::Revision;
 use api::control::{ControlRequest, ControlResponse, VersionReport};
 use client::{Client, Failure, REPLY_TIMEOUT, differences, request_changes, request_version, request_versions};
-use config::parse_stored;
+use config::{Config, parse_stored};
+use nix::unistd::{User, geteuid};
 use screens::render::text::{cell, clean, wrap};
 use screens::render::time::Clock;
 use serde_json::{Value, json};
@@ -107,7 +108,33 @@ fn changed_keys(path: &[&str], old: &Value, new: &Value) -> Vec<Value> {
 
 pub(super) fn restore_version(args: &Restore, context: &Context<'_>) -> Result<(), Failure> {
     let text = request_version(&mut context.connect()?, args.revision)?;
-    apply_file(ClusterFile::from_text(&format!("configuration {}", args.revision), text), None, &args.how, context)
+    let file = ClusterFile::from_text(&format!("configuration {}", args.revision), text);
+    apply_file(file, Origin::History, &args.how, context)
+}
+
+/// Returns the changes that the file `next` would undo: those since its `copy` was made, or else those of commands
+/// and of other users since this user has last replaced the active file.
+pub(in crate::commands) fn overwritten_by(
+    client: &mut Client,
+    copy: Option<DraftBase>,
+    (active, next): (&Config, &Config),
+) -> Result<Vec<String>, Failure> {
+    let versions = request_versions(client)?;
+    let me = User::from_uid(geteuid()).ok().flatten().map_or_else(|| geteuid().to_string(), |it| it.name);
+    let is_whole = |it: &&VersionReport| it.author.as_ref().is_none_or(|it| !it.is_edit && it.user == me);
+    let last_whole =
+        versions.iter().rfind(is_whole).or(versions.first()).map(|it| DraftBase::from_revision(it.revision));
+    for base in copy.into_iter().chain(last_whole).filter(|base| versions.iter().any(|it| it.revision == base.revision))
+    {
+        let is_active = versions.last().is_some_and(|it| it.revision == base.revision);
+        let text = if is_active { client.request_config_text()?.0 } else { request_version(client, base.revision)? };
+        // In another cluster, the same revision can have another text.
+        if base.is_text(&text) != Some(false) {
+            let base = (!is_active).then(|| parse_stored(&text).config).flatten();
+            return Ok(base.map(|base| config::overwritten_changes(&base, active, next)).unwrap_or_default());
+        }
+    }
+    Ok(Vec::new())
 }
 
 /// Refuses a file that is not based on the active configuration, whose revision is `now`. If the revisions differ, the

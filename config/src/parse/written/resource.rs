@@ -8,6 +8,7 @@ use crate::agent::AgentRef;
 use crate::meta::MetaAttributes;
 use crate::operation::{Operation, OperationOptions};
 use crate::option::{CLONE, GROUP, OPERATION, Opt, RESOURCE, Section, TEMPLATE};
+use crate::parse::lossy::ACCEPT_LOST_WRITES;
 use crate::position::{ConfigPart, Positions};
 use crate::report::Report;
 use crate::role::Role;
@@ -70,7 +71,8 @@ pub(super) fn read(
         let fields = Fields::read(&CLONE, name.value, name.span.clone(), table, report);
         let mut resource = read_collective(name.value, &fields, spots, report);
         if let Some(meta) = resource.meta.first_mut() {
-            let of_instances = |option: &Opt| option.name != "resource" && !fields.is_meta(option);
+            let of_instances =
+                |option: &Opt| !["resource", ACCEPT_LOST_WRITES].contains(&option.name) && !fields.is_meta(option);
             values::read_given(&fields, of_instances, &mut meta.values);
         }
         let parts = fields.text("resource").map(|text| text.value.to_owned()).into_iter().collect();

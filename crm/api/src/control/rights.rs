@@ -2,8 +2,9 @@
 
 use super::{ControlRequest, ControlResponse, RebootAction};
 use crate::query::Query;
+use crate::veil::without_output;
 use crate::{Attribute, AttributeTarget, ConfigBase, OverrideEdit};
-use config::{AccessRole, NodeId, is_secret, mask_line, mask_secrets};
+use config::{AccessRole, NodeId, is_private, is_secret, mask_line, mask_secrets};
 use serde_json::Value;
 
 /// Kind of requests that require the same role. `docs/access.md` lists all of them.
@@ -184,14 +185,26 @@ impl ControlRequest {
 }
 
 impl ControlResponse {
+    /// Returns `true` for a response with settings in place of messages. A [veil](crate::veil) would damage them.
+    #[must_use]
+    pub fn has_settings(&self) -> bool {
+        matches!(self, Self::Config { .. } | Self::Situation { .. } | Self::Attributes { .. })
+    }
+
     /// Returns the response with the secrets of agents masked.
     #[must_use]
     pub fn without_secrets(mut self) -> ControlResponse {
         match &mut self {
             // With a checksum, the user could test guesses of a password.
             ControlResponse::Config { text, checksum, .. } => (*text, *checksum) = (mask_secrets(text), None),
-            ControlResponse::Plan { base, .. } => *base = ConfigBase::Revision(base.revision()),
-            ControlResponse::Situation { situation } => mask_values(situation, false),
+            ControlResponse::Plan { base, differences, .. } => {
+                *base = ConfigBase::Revision(base.revision());
+                *differences = differences.iter().map(|it| config::without_values(it)).collect();
+            }
+            ControlResponse::Situation { situation } => {
+                // With a fingerprint, the user could test guesses, and each masked value would count as a change.
+                mask_values(situation, false).then(|| remove_fingerprints(situation));
+            }
             ControlResponse::Attributes { transient, lasting, private, .. } => {
                 let nodes = transient.values_mut().chain(private.values_mut()).chain(lasting.nodes.values_mut());
                 let all = nodes.chain([&mut lasting.cluster]).flatten();
@@ -203,21 +216,57 @@ impl ControlResponse {
     }
 }
 
-/// Masks the values of secrets, written as `"password": "x"` or as `"name": "password", "value": "x"`, everything under
-/// `env`, and the secrets in other texts. With `all`, masks all texts.
-fn mask_values(value: &mut Value, all: bool) {
+/// Masks passwords, and with `in_params` all private values: written as `"NAME": "x"` or as `"name": "NAME", "value":
+/// "x"`. Returns `true` if it has masked anything.
+fn mask_values(value: &mut Value, in_params: bool) -> bool {
+    let is_hidden = |name: &str, text: &str| if in_params { is_private(name, text) } else { is_secret(name) };
+    let mut has_masked = false;
     match value {
-        Value::Array(items) => items.iter_mut().for_each(|item| mask_values(item, all)),
+        Value::Array(items) => items.iter_mut().for_each(|item| has_masked |= mask_values(item, in_params)),
         Value::Object(fields) => {
-            let is_named = fields.get("name").and_then(Value::as_str).is_some_and(is_secret);
-            for (name, value) in fields.iter_mut() {
-                let is_secret = value.is_string() && (is_secret(name) || is_named && name == "value");
-                mask_values(value, all || is_secret || name == "env");
+            let named = fields.get("name").and_then(Value::as_str).map(str::to_owned);
+            for (key, value) in fields.iter_mut() {
+                let name = named.as_deref().filter(|_| key == "value");
+                match value {
+                    Value::String(text) if name.map_or(is_secret(key), |name| is_hidden(name, text)) => {
+                        (*text, has_masked) = ("*".to_owned(), true);
+                    }
+                    Value::Object(variables) if key == "env" => {
+                        let private =
+                            variables.iter_mut().filter(|it| it.1.as_str().is_none_or(|text| is_private(it.0, text)));
+                        private.for_each(|(_, value)| (*value, has_masked) = ("*".into(), true));
+                    }
+                    Value::Array(options) if key == "options" && options.iter().all(Value::is_string) => {
+                        for option in options {
+                            if option.as_str().and_then(config::private_assignment).is_some() {
+                                (*option, has_masked) = ("--env=PRIVATE=*".into(), true);
+                            }
+                            has_masked |= mask_values(option, in_params);
+                        }
+                    }
+                    _ => has_masked |= mask_values(value, in_params && key != "rule" || key == "params"),
+                }
             }
         }
-        Value::String(text) if all => "*".clone_into(text),
-        Value::String(text) => *text = mask_line(text),
+        Value::String(text) => {
+            let masked = mask_line(text);
+            has_masked = masked != *text;
+            *text = without_output(&masked);
+        }
         Value::Null | Value::Bool(_) | Value::Number(_) => {}
+    }
+    has_masked
+}
+
+fn remove_fingerprints(value: &mut Value) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(remove_fingerprints),
+        Value::Object(fields) => {
+            fields.iter_mut().for_each(|(key, it)| {
+                if key.ends_with("digest") { *it = Value::Null } else { remove_fingerprints(it) }
+            });
+        }
+        _ => {}
     }
 }
 

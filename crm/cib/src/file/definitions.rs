@@ -249,6 +249,7 @@ impl Definitions {
                     || it.guest_of.is_some() && self.guests().any(|(_, runs_guest)| runs_guest == resource)
             };
             has_instances
+                && !self.nodes.get(node).is_some_and(|host| limits.iter().any(|(it, _)| it.withholds(host)))
                 // For one part, `exclusive` wins over `never`.
                 && closed.all(|(_, part)| opened().any(|(_, other)| other == part))
                 && (exclusive().next().is_none() || opened().next().is_some())
@@ -259,7 +260,9 @@ impl Definitions {
     /// Returns `true` unless a resource is certainly probed on a node, whatever the results of rules are.
     pub fn may_skip_probe(&self, resource: &ResourceId, node: &NodeId) -> bool {
         let around = self.enclosing_chain(resource.base_name());
-        let is_uncertain = |it: &&Location| it.rule().is_some() || !certainly_applies(&it.subject, &around);
+        let is_uncertain = |it: &&Location| {
+            it.rule().is_some() && it.id != config::NOT_GIVEN || !certainly_applies(&it.subject, &around)
+        };
         !self.is_probed(resource, node) || self.discovery_limits(&around).iter().any(is_uncertain)
     }
 

@@ -22,7 +22,7 @@ pub(crate) const SCORE_PREFIX: &str = "master-";
 /// Names of services that differ from the names of their resources, by resource. No two services have the same name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct ServiceNames(BTreeMap<ResourceId, ResourceId>);
+pub struct ServiceNames(pub(crate) BTreeMap<ResourceId, ResourceId>);
 
 impl ServiceNames {
     /// Returns `true` if agents know all resources by their current names.

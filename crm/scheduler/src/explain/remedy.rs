@@ -116,6 +116,12 @@ impl Explainer<'_, '_> {
                 self.remedy_for(&ScoreChange { cause: ScoreCause::Ban(Reason::Failed), ..entry.clone() })
             }
             ScoreCause::Location(at) if self.constraints.locations[*at].id == JOB_CONSTRAINT => None,
+            ScoreCause::Location(at) if self.constraints.locations[*at].id == config::NOT_GIVEN => {
+                let (resource, node) =
+                    (&self.facts[self.constraints.locations[*at].resource].base, &self.facts[entry.node].name);
+                let command = format!("paceline constraint location {resource} prefers {node}=0");
+                Some(Remedy::new(command, "gives it to that node, with its secrets"))
+            }
             ScoreCause::Location(at) => {
                 Some(self.edit_constraint("location constraint", &self.constraints.locations[*at].id))
             }

@@ -65,7 +65,7 @@ impl Cluster {
         };
         let remote = matches!(variant, Variant::Remote | Variant::TwoNodeRemote).then_some("far");
         let all: Vec<&str> = NAMES[..members].iter().copied().chain(remote).collect();
-        let role = if remote.is_some() { "nodes.far.role = \"remote\"\n" } else { "" };
+        let role = if remote.is_some() { "nodes.far.role = \"remote\"\nnodes.far.all-resources = true\n" } else { "" };
         let texts = [file(&all, &(rest + role)), file(&all, &(other + role)), file(&NAMES[..1], "")];
         let name = |name: &str| NodeId::new(name).unwrap();
         Cluster {

@@ -90,7 +90,7 @@ impl<'c> Partition<'c> {
             Action::Reconfigure => {
                 let file = &self.cluster.other_file;
                 self.hosts.values_mut().for_each(|host| host.controller.proposed = Some(file.clone()));
-                let author = Author { user: String::new(), node: names[0].clone(), wall_ms: 0 };
+                let author = Author { is_edit: false, user: String::new(), node: names[0].clone(), wall_ms: 0 };
                 self.submit(first, CibChange::Configure { view, base: None, text: file.text.clone(), author });
             }
             Action::Revoke => {

@@ -124,7 +124,13 @@ pub(crate) fn revocations_response(member: &Member) -> Result<ControlResponse, R
         ));
     }
     let removed = member.cib().secured_removals().map(|(node, it)| (node.clone(), (it.term, it.index))).collect();
-    Ok(ControlResponse::Revocations { format: Some(durable.protocol), revoked: durable.revoked.clone(), removed })
+    let memory = Some(Box::new(member.cib().memory()));
+    Ok(ControlResponse::Revocations {
+        format: Some(durable.protocol),
+        memory,
+        revoked: durable.revoked.clone(),
+        removed,
+    })
 }
 
 /// Checks that a node has quorum, and runs a resource. While the members change, a running resource is enough.

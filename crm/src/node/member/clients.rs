@@ -8,7 +8,7 @@ use crate::shell::{ClientId, Moment};
 use api::control::{ControlResponse, Refusal};
 use api::{RefusedChange, join_names};
 use config::NodeId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 /// Maximum number of clients that wait for the cluster to become idle.
@@ -26,6 +26,8 @@ const MAX_HOLD: Duration = Duration::from_secs(300);
 /// Clients that wait for the summary or for an idle cluster, and the users of all clients.
 #[derive(Debug, Default)]
 pub(crate) struct Clients {
+    /// Clients whose present request edits the cluster file.
+    editors: BTreeSet<ClientId>,
     idle: Vec<(ClientId, Instant)>,
     /// Clients that wait for the summary while a plan for it is being made.
     summary: Vec<ClientId>,
@@ -60,6 +62,15 @@ impl Clients {
         self.users.insert(client, user);
     }
 
+    /// Records whether the present request of a client edits the cluster file.
+    pub(crate) fn record_edit(&mut self, client: ClientId, is_edit: bool) {
+        _ = if is_edit { self.editors.insert(client) } else { self.editors.remove(&client) };
+    }
+
+    pub(crate) fn is_editing(&self, client: ClientId) -> bool {
+        self.editors.contains(&client)
+    }
+
     /// Returns the name of a client's user.
     pub(crate) fn user_of(&self, client: ClientId) -> Option<String> {
         self.users.get(&client).cloned()
@@ -72,6 +83,7 @@ impl Clients {
 
     pub(crate) fn remove_client(&mut self, client: ClientId) {
         self.users.remove(&client);
+        self.editors.remove(&client);
         self.summary.retain(|waiting| *waiting != client);
         self.idle.retain(|(waiting, _)| *waiting != client);
     }

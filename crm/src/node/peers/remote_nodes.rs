@@ -1,6 +1,7 @@
 //! Remote nodes that are connected to this member: passes on the DC's commands, and sends the cluster their results and
 //! the state of their connections. `remote/node.rs` is the other side.
 
+use super::remote_view::Withheld;
 use crate::controller::ControllerOutput;
 use crate::host_check::CheckStep;
 use crate::message::RestartStep;
@@ -11,15 +12,16 @@ use crate::planning::{remote_hosts, secret_access, unmanaged_at};
 use crate::remote::{FromRemote, RemoteCommand, RemoteRun, ToRemote, ViewNotice, silence_limit};
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal};
-use api::image::{ImageNames, image_names};
+use api::image::image_names;
 use api::replication::{REPLICATION, REPLICATION_LAG};
+use api::veil::Veil;
 use api::{Attribute, AttributeTarget, HostReport};
 use cib::{ChangeNews, Cib, CibChange, RemoteChange, RemoteSession};
 use config::{AgentRef, Config, Job, NodeId, ResourceId, SecretId, SecretValues, Service};
 use fencing::watchdog::{Watchdog, watchdog_of};
 use resource_agents::{GuardedUnit, UnitGuards};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 /// Lowest number of the clients of remote nodes. Local clients have lower ones.
@@ -44,8 +46,8 @@ pub(crate) struct RemoteNodes {
     last_client: u64,
     /// Active cluster file, and the part of it that remote nodes need.
     file: Option<(Arc<Config>, String)>,
-    /// Container images in that file.
-    image_names: ImageNames,
+    /// Veil of that file, built for the first reply.
+    veil: OnceLock<Veil>,
     /// Services that may be unmanaged.
     unmanaged: BTreeSet<ResourceId>,
     /// Units of all resources.
@@ -147,6 +149,14 @@ fn is_address_retry(cib: &Cib, from: &NodeId, request: &ControlRequest) -> bool 
         && !cib.definitions.possibly_unmanaged().contains(resource)
 }
 
+/// Removes the services, units and images of withheld resources from a notice.
+fn withhold_resources(notice: &mut ViewNotice, cib: &Cib, withheld: &Withheld<'_>) {
+    notice.unmanaged.retain(|it| !withheld.has(cib.durable.service_names.resource_of(it).as_str()));
+    notice.guards.iter_mut().for_each(|it| it.units.retain(|_, unit| !withheld.has(unit.resource.as_str())));
+    notice.image_names =
+        image_names(cib.config.resources.iter().filter(|it| !withheld.has(it.0.as_str())).map(|it| it.1));
+}
+
 /// Returns `true` if a remote node may change this attribute of its own.
 fn may_set(cib: &Cib, wall_ms: u64, node: &NodeId, attribute: &Attribute) -> bool {
     let Attribute { name, value, .. } = attribute;
@@ -180,23 +190,24 @@ impl RemoteNodes {
     }
 
     /// Addresses the replies to clients of remote nodes to these nodes.
-    pub(crate) fn address_replies(&self, effects: Vec<Effect>) -> Vec<Effect> {
+    pub(crate) fn address_replies(&self, cib: &Cib, effects: Vec<Effect>) -> Vec<Effect> {
         if self.clients.is_empty() {
             return effects;
         }
         let relay = |client, response: ControlResponse| {
             let (node, client) = self.clients[&client].clone();
-            let response = Box::new(response.without_secrets());
-            Effect::ToRemote { node, message: Box::new(ToRemote::Reply { client, response }) }
+            let veil = self.veil.get_or_init(|| Veil::new(&cib.config, &cib.durable.secrets));
+            let response = Box::new(Withheld::from(cib, &node).filter(response, veil)?);
+            Some(Effect::ToRemote { node, message: Box::new(ToRemote::Reply { client, response }) })
         };
         let address = |effect: Effect| match effect {
             Effect::Reply { client, response } if self.clients.contains_key(&client) => relay(client, response),
             Effect::Summarize(client, source) if self.clients.contains_key(&client) => {
                 relay(client, source.to_response())
             }
-            other => other,
+            other => Some(other),
         };
-        effects.into_iter().map(address).collect()
+        effects.into_iter().filter_map(address).collect()
     }
 
     /// Handles an event of a connection. Returns the inputs that follow for the remote node's clients.
@@ -436,8 +447,9 @@ impl RemoteNodes {
         let (me, mut changes, mut messages) = (&member.me, Vec::new(), Vec::new());
         if self.file.as_ref().is_none_or(|(config, _)| !Arc::ptr_eq(config, &cib.config)) {
             self.file = Some((Arc::clone(&cib.config), config::file_for_remote_nodes(&cib.durable.text)));
-            let before = std::mem::replace(&mut self.image_names, image_names(cib.config.resources.values()));
-            self.links.values_mut().filter(|_| before != self.image_names).for_each(|link| link.notice = None);
+            self.veil.take();
+            // The file decides which images and units each node has.
+            self.links.values_mut().for_each(|link| link.notice = None);
         }
         let unmanaged = crate::node::executor::unmanaged_services(cib);
         let guarded = crate::node::executor::guarded_units(cib, false);
@@ -523,12 +535,13 @@ impl RemoteNodes {
                 link.notice = None;
             } else if link.notice.as_ref() != Some(&notice) {
                 (link.notice, link.recorded) = (Some(notice.clone()), recorded);
-                (notice.unmanaged, notice.image_names) = (self.unmanaged.clone(), self.image_names.clone());
+                notice.unmanaged.clone_from(&self.unmanaged);
                 notice
                     .guards
                     .iter_mut()
                     .filter(|it| it.units.is_empty())
                     .for_each(|it| it.units.clone_from(&self.guarded));
+                withhold_resources(&mut notice, cib, &Withheld::from(cib, node));
                 send(ToRemote::View(ViewNotice { pending: cib.status.nodes.pending_orders(node), recorded, ..notice }));
             } else if link.recorded != recorded {
                 link.recorded = recorded;
@@ -541,7 +554,13 @@ impl RemoteNodes {
                 send(ToRemote::File(text.clone()));
             }
             let has_search = link.session.release.protocol.contains(membership::ONE_COPY_PROTOCOL);
-            link.searched.follow(cib).filter(|_| has_search).map(ToRemote::Search).into_iter().for_each(&mut send);
+            if let Some(mut list) = link.searched.follow(cib).filter(|_| has_search) {
+                let (withheld, names) = (Withheld::from(cib, node), &cib.durable.service_names);
+                for all in [&mut list.all, &mut list.unmanaged, &mut list.redefined] {
+                    all.retain(|it| !withheld.has(names.resource_of(it).as_str()));
+                }
+                send(ToRemote::Search(list));
+            }
             true
         });
         for change in changes {

@@ -27,7 +27,8 @@ impl Cluster {
 
 /// Returns a cluster in which `beta` runs the guest, and the guest runs `web`.
 fn with_guest(machine: &str) -> Cluster {
-    let guest = "[nodes.inner]\naddresses = [\"10.0.0.9\"]\nrole = \"remote\"\nguest-of = \"machine\"\n";
+    let guest =
+        "[nodes.inner]\naddresses = [\"10.0.0.9\"]\nrole = \"remote\"\nall-resources = true\nguest-of = \"machine\"\n";
     let text = format!("{guest}{machine}prefer = {{ beta = 100 }}\n{}prefer = {{ inner = 100 }}\n", service("web"));
     let mut cluster = Cluster::new(THREE, &file(THREE, &text));
     cluster.join(&[THREE]);

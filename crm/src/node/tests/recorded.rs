@@ -306,7 +306,7 @@ fn record() -> String {
         CibChange::Reboots {
             before: Box::default(),
             after: Box::new(Reboots {
-                author: Some(Author { user: "root".to_owned(), node: node("alpha"), wall_ms: 7 }),
+                author: Some(Author { is_edit: false, user: "root".to_owned(), node: node("alpha"), wall_ms: 7 }),
                 turn: Some(RebootTurn {
                     node: node("beta"),
                     stage: RebootStage::Emptying,

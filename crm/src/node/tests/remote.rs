@@ -36,6 +36,8 @@ enum Wire {
 /// Hosts of remote nodes, and their connections.
 #[derive(Default)]
 pub(super) struct RemoteHosts {
+    /// All messages to remote nodes, as text.
+    pub(super) sent: Vec<String>,
     hosts: BTreeMap<NodeId, RemoteHost>,
     wires: VecDeque<Wire>,
     /// Pairs of a remote node and a member that cannot reach each other.
@@ -61,6 +63,7 @@ impl RemoteHosts {
 
     pub(super) fn send_to_remote(&mut self, from: &NodeId, to: &NodeId, message: ToRemote) {
         if self.hosts.get(to).is_some_and(|host| host.members.contains(from)) {
+            self.sent.push(format!("{message:?}"));
             self.wires.push_back(Wire::ToRemote { from: from.clone(), to: to.clone(), message });
         }
     }
@@ -228,7 +231,7 @@ impl Cluster {
 
 /// Returns the tables of a remote node `far` and its fence device.
 pub(super) fn far() -> String {
-    "[nodes.far]\naddresses = [\"10.0.0.9\"]\nrole = \"remote\"\n[fencing.far]\nagent = \"fence_pdu\"\nnodes = \
+    "[nodes.far]\naddresses = [\"10.0.0.9\"]\nrole = \"remote\"\nall-resources = true\n[fencing.far]\nagent = \"fence_pdu\"\nnodes = \
      [\"far\"]\n"
         .to_owned()
 }
@@ -795,6 +798,7 @@ fn another_image_on_a_remote_node_is_a_risk_until_it_is_replaced() {
     assert!(cluster.remote.hosts[&node("far")].machine.image_names().contains_key("shop"));
     let images = |id: &str| {
         FoundImages::from([FoundImage {
+            volumes: [].into(),
             name: "shop".into(),
             id: id.into(),
             architecture: "x86_64".into(),

@@ -279,7 +279,7 @@ fn a_member_that_may_forget_the_ring_number_votes_only_if_others_remember_it() {
 
 /// Returns the fencing risks of a cluster with these devices, after beta and the remote node have reported this check.
 fn with_watchdog_check(devices: &str, check: &WatchdogCheck) -> Vec<String> {
-    let far = "[nodes.far]\naddresses = [\"10.0.0.9\"]\nrole = \"remote\"\n";
+    let far = "[nodes.far]\naddresses = [\"10.0.0.9\"]\nrole = \"remote\"\nall-resources = true\n";
     let nodes = THREE.iter().zip(1..).map(|(name, host)| format!("[nodes.{name}]\naddresses = [\"10.0.0.{host}\"]\n"));
     let text = format!("[cluster]\nname = \"test\"\n{}{far}{devices}", String::from_iter(nodes));
     let mut cluster = Cluster::new(THREE, &text);

@@ -175,3 +175,29 @@ fn a_new_service_names_the_missing_secret_of_a_deleted_one() {
     cluster.run();
     assert!(cluster.place("web").is_some(), "{}", cluster.last_events(40));
 }
+
+#[test]
+fn a_remote_node_has_only_the_resources_that_are_given_to_it() {
+    let far = far().replace("all-resources = true\n", "");
+    let mut cluster = super::remote::with_tables(&far);
+    cluster.change("alpha", set("key", "hidden"));
+    let web = service("web") + "prefer = { far = 100 }\n";
+    let payroll = service("payroll") + "params.password = '${secret:key}'\n";
+    cluster.change_file("alpha", &format!("{far}{web}{payroll}"));
+    cluster.pass(std::time::Duration::from_secs(60));
+    let status = cluster.summary("alpha");
+    assert!(status.problems.is_empty() && status.resources.iter().all(|it| it.missing() == 0), "{status:?}");
+    for request in
+        [ControlRequest::Status, ControlRequest::Fencing, ControlRequest::Operations { node: None, resource: None }]
+    {
+        cluster.step_remote(&node("far"), crate::remote::RemoteInput::Request(crate::shell::ClientId(1), request));
+        cluster.settle();
+    }
+    cluster.change_file("alpha", &format!("{far}{web}"));
+    cluster.pass(std::time::Duration::from_secs(60));
+    assert_eq!(cluster.running, [(node("far"), "web".to_owned())].into());
+    assert!(cluster.nodes[&node("alpha")].cib().durable.removed.is_empty());
+    let sent = &cluster.remote.sent;
+    assert!(sent.iter().any(|it| it.contains("Summary") && it.contains("web")));
+    assert_eq!(sent.iter().find(|it| it.contains("payroll") || it.contains("hidden")), None);
+}

@@ -10,9 +10,10 @@ use super::{SharedState, Verdict, ok};
 use crate::process::run;
 use crate::program::{Context, start_program};
 use config::{Container, Engine, Mount, ResourceId};
+use futures_util::future::OptionFuture;
 use nix::sys::signal::Signal;
 use resource_agents::{
-    Exit, Invocation, InvocationResult, Outcome, ServiceAction, ServiceTask, StartError, reason_of, redact_env,
+    Exit, Invocation, InvocationResult, Outcome, ServiceAction, ServiceTask, StartError, reason_of, redact,
 };
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -103,8 +104,12 @@ impl SharedState {
         let mut args = words(&["run", "--detach", "--pull=never", "--restart=no", "--name", &name]);
         args.extend(logs_to_journal(container).then(|| "--log-driver=journald".to_owned()));
         args.extend(container.published_ports().map(|port| format!("--publish={port}")));
-        let mounts = container.mounts.iter().filter(|it| Mount::parse(it).secret().is_none());
+        let mounts = container
+            .mounts
+            .iter()
+            .filter(|it| Mount::parse(it).source.is_some() && Mount::parse(it).secret().is_none());
         args.extend(mounts.map(|mount| format!("--volume={mount}")));
+        args.extend(self.scratch_volumes(resource, container).map(|(name, path)| format!("--volume={name}:{path}")));
         let owned = container.clone();
         if let Err(why) = Self::run_blocking(move || check_sources(&owned)).await {
             return (Outcome::Error, why);
@@ -136,11 +141,14 @@ impl SharedState {
         if let Err(error) = self.notes.write(resource, &ServiceRecord { main: None, group: None }) {
             return (Outcome::Error, format!("cannot record that {resource} is running: {error}"));
         }
+        let has_secrets = args.iter().any(|it| it.starts_with("--secret=paceline-"));
         let finished = self.run_engine(container, &engine_env, args, task.timeout).await;
         if finished.exit != Exit::Code(0) {
             return self.engine_error(container, &finished);
         }
-        let state = self.inspect(task, container, task.timeout).await;
+        let deletion =
+            OptionFuture::from(has_secrets.then(|| self.delete_specification(resource, container, task.timeout)));
+        let (state, _) = tokio::join!(self.inspect(task, container, task.timeout), deletion);
         if !crate::journal::exists() && !resource_agents::has_own_log_driver(container) {
             let main = state.as_ref().ok().and_then(|it| it.as_ref()?.main);
             tokio::spawn(self.clone().copy_output(resource.clone(), container.engine, main));
@@ -307,6 +315,20 @@ impl SharedState {
         }
     }
 
+    /// Returns the name and the path of each volume whose data is disposable. They have names, so that no other volume
+    /// is deleted with them: an anonymous one may have the only copy of something.
+    fn scratch_volumes<'c>(
+        &self,
+        id: &ResourceId,
+        container: &'c Container,
+    ) -> impl Iterator<Item = (String, &'c str)> {
+        let (name, mounts) = (self.container_name(id), container.mounts.iter().map(|it| Mount::parse(it)));
+        mounts
+            .filter(|it| it.source.is_none())
+            .zip(1..)
+            .map(move |(it, number)| (format!("{name}.scratch-{number}"), it.target))
+    }
+
     /// Removes the container. Podman first gives its processes `grace` seconds to end by themselves.
     async fn remove_container(&self, task: &ServiceTask, container: &Container, grace: u64) -> Result<(), Verdict> {
         let mut args = vec!["rm".to_owned(), "--force".to_owned()];
@@ -319,6 +341,12 @@ impl SharedState {
             let finished = self.run_engine(container, &BTreeMap::new(), args.clone(), task.timeout * 3 / 4).await;
             if finished.exit == Exit::Code(0) || is_absent(&finished) {
                 kill_monitors(&self.container_name(&task.resource));
+                let scratch = Vec::from_iter(self.scratch_volumes(&task.resource, container).map(|(name, _)| name));
+                if !scratch.is_empty() {
+                    let args = ["volume", "rm", "--force"].map(str::to_owned).into_iter().chain(scratch).collect();
+                    // If this fails, the next start tries again.
+                    self.run_engine(container, &BTreeMap::new(), args, task.timeout / 8).await;
+                }
                 return Ok(());
             }
             tries -= 1;
@@ -357,7 +385,7 @@ impl SharedState {
     /// Returns the outcome for an error of the engine. Its exit status is ambiguous, so the message is examined.
     pub(super) fn engine_error(&self, container: &Container, finished: &InvocationResult) -> Verdict {
         let engine = container.engine.as_str();
-        let text = reason_of(&redact_env(&finished.stderr, &container.env));
+        let text = reason_of(&redact(&finished.stderr, &container.env));
         let text = text.unwrap_or_else(|| finished.exit.to_string());
         if matches!(finished.exit, Exit::NotStarted(StartError::Missing(_))) {
             return (Outcome::NotInstalled, format!("{engine} is not installed on this node"));

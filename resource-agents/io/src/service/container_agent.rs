@@ -7,7 +7,7 @@
 use super::{SharedState, Verdict};
 use crate::process::run;
 use config::{Container, ResourceId};
-use resource_agents::{Exit, Invocation, LeftoverPolicy, Outcome, ServiceTask, reason_of, redact_env};
+use resource_agents::{Exit, Invocation, LeftoverPolicy, Outcome, ServiceTask, describe_output, redact};
 use std::fs;
 use std::io;
 use std::os::unix::fs::PermissionsExt;
@@ -48,7 +48,7 @@ impl SharedState {
             (_, Some(score)) => self.run_score_tool(task, agent, &format!("-v {}", score.value())).await,
             (_, None) => self.withdraw_score(task, agent).await,
         }
-        let why = reason_of(&redact_env(&finished.stderr, &agent.env)).unwrap_or_default();
+        let why = describe_output(&redact(&finished.stderr, &agent.env)).unwrap_or_default();
         match finished.exit {
             // These are exit codes of the engine and the shell.
             Exit::Code(125..=127) => {

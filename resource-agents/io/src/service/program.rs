@@ -12,7 +12,7 @@ use crate::secret::Secrets;
 use crate::{journal, output_file};
 use config::{Program, ResourceId};
 use resource_agents::ocf::OWN_PROGRAM;
-use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, reason_of, redact_env};
+use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, describe_output, redact};
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::os::fd::OwnedFd;
@@ -152,8 +152,8 @@ pub(super) fn check_verdict(
     finished: &InvocationResult,
     env: &BTreeMap<String, String>,
 ) -> Verdict {
-    let text = [&finished.stderr, &finished.stdout].into_iter().find_map(|it| reason_of(&redact_env(it, env)));
-    let text = text.map(|text| format!(": {text}")).unwrap_or_default();
+    let text = [&finished.stderr, &finished.stdout].into_iter().find_map(|it| describe_output(&redact(it, env)));
+    let text = text.map(|text| format!("; {text}")).unwrap_or_default();
     match &finished.exit {
         Exit::Code(0) => ok(),
         Exit::Code(code) => (Outcome::Error, format!("running, but its check failed (exit code {code}){text}")),

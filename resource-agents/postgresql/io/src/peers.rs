@@ -65,6 +65,9 @@ pub(super) struct OfPrimary {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Snapshot {
     pub(super) record: Option<Record>,
+    /// `true` if the database has existed, but a restore of the cluster has lost its record.
+    #[serde(default)]
+    pub(super) has_lost_record: bool,
     /// Reports of the other instances.
     pub(super) reports: BTreeMap<NodeId, Report>,
     /// All other nodes that can run an instance.
@@ -185,6 +188,7 @@ impl Peers {
         let [_, archive, slots, settings] = OF_PRIMARY.map(|prefix| primary?.get(&self.attribute_name(prefix)));
         Ok(Snapshot {
             record,
+            has_lost_record: permanent.cluster.get(&name).is_some_and(|it| it == api::LOST_RECORD),
             of_primary: OfPrimary {
                 lags: None,
                 archive: parse(archive),

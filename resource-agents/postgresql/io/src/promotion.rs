@@ -100,6 +100,10 @@ pub(super) fn compare_reports(it: &mut Instance) -> Result<Comparison> {
     } else {
         Comparison::Conflict(restores)
     };
+    let comparison = match comparison {
+        Comparison::Create(node) if it.cluster.has_lost_record => Comparison::Wait(vec![[node].into()]),
+        other => other,
+    };
     Ok(match (comparison, it.report.data.filter(|_| it.cluster.is_forced)) {
         (Comparison::Wait(_) | Comparison::Conflict(_), Some(Data::Log { end, .. })) => {
             Comparison::Complete(me.clone(), end)

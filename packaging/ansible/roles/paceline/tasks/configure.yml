@@ -17,14 +17,14 @@
   when: paceline_secrets | length > 0
 
 - name: Read the active cluster file
-  ansible.builtin.command: paceline config show
+  ansible.builtin.command: paceline config show --json
   register: paceline_active
   changed_when: false
   check_mode: false
   no_log: true
 
 - name: Apply the cluster file
-  when: paceline_active.stdout | trim != paceline_cluster_file | trim
+  when: (paceline_active.stdout | from_json).text | trim != paceline_cluster_file | trim
   block:
     - name: Send the cluster file
       ansible.builtin.command:

@@ -147,7 +147,7 @@ fn pull<'c>(client: &mut Client, query: &ImageQuery, nodes: &[&'c NodeId], state
 fn check_volumes(name: &ResourceId, container: &Container, states: &States<'_>) -> Result<(), Failure> {
     for state in states.values().flatten() {
         if let ImageState::Present { volumes, .. } = state
-            && let Some(volume) = container.unmounted_volume(volumes)
+            && let Some(volume) = container.unmounted_volumes(volumes).next()
         {
             let hint = format!(
                 "add \"DIRECTORY:{volume}\" to `mounts` of {name}; if the data may be lost, add {volume:?} to `mounts` \

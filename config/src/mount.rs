@@ -1,7 +1,7 @@
 //! Mounts of a container: directories and files of the node, volumes of the engine, and secrets.
 
 use crate::secret_source::SecretSource;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// Directories in which each host has its own devices and sockets, but no data.
 const HOST_DIRECTORIES: [&str; 5] = ["/dev", "/proc", "/sys", "/run", "/var/run"];
@@ -79,18 +79,42 @@ impl<'a> Mount<'a> {
 }
 
 impl crate::Container {
-    /// Returns the first `VOLUME` of its image whose data each start would lose. Only a mount at exactly its path keeps
-    /// the engine from creating a new volume.
-    pub fn unmounted_volume<'v>(&self, volumes: impl IntoIterator<Item = &'v String>) -> Option<&'v String> {
-        let options = Mount::in_options(&Vec::from_iter(self.options.iter().map(String::as_str)));
-        let mounts =
-            Vec::from_iter(self.mounts.iter().map(|it| Mount::parse(it)).chain(options.into_iter().map(|it| it.1)));
+    /// Returns each `VOLUME` of its image for which the engine would create a volume. Only a mount at exactly its path
+    /// prevents that.
+    pub fn unmounted_volumes<'v>(
+        &self,
+        volumes: impl IntoIterator<Item = &'v String>,
+    ) -> impl Iterator<Item = &'v String> {
+        let mounts = self.all_mounts();
         let has_option = |start: &str| self.options.iter().any(|it| it.starts_with(start));
-        let keeps = |volume: &Path, target: &str| {
-            volume == Path::new(target) || has_option("--image-volume=ignore") && volume.starts_with(target)
-        };
-        let is_lost = |volume: &&String| !mounts.iter().any(|it| keeps(&Path::new("/").join(volume), it.target));
-        volumes.into_iter().find(is_lost).filter(|_| !has_option("--volumes-from"))
+        let (is_ignored, is_borrowed) = (has_option("--image-volume=ignore"), has_option("--volumes-from"));
+        let keeps =
+            move |volume: &Path, target: &str| volume == Path::new(target) || is_ignored && volume.starts_with(target);
+        let is_lost = move |it: &&String| !mounts.iter().any(|mount| keeps(&Path::new("/").join(it), mount.target));
+        volumes.into_iter().filter(is_lost).filter(move |_| !is_borrowed)
+    }
+
+    /// Returns the directory of the node that the mounts put at a path of the container.
+    #[must_use]
+    pub fn directory_at(&self, path: &str) -> Option<PathBuf> {
+        let path = Path::new("/").join(path);
+        let above = self.all_mounts().into_iter().filter(|it| path.starts_with(it.target));
+        let mount = above.max_by_key(|it| it.target.len())?;
+        Some(Path::new(mount.source.filter(|it| it.starts_with('/'))?).join(path.strip_prefix(mount.target).ok()?))
+    }
+
+    /// Returns the first named volume of the engine. It exists only on the nodes that have run the container.
+    #[must_use]
+    pub fn named_volume(&self) -> Option<&str> {
+        self.all_mounts()
+            .into_iter()
+            .filter(|it| it.has_data())
+            .find_map(|it| it.source.filter(|it| !it.starts_with('/')))
+    }
+
+    fn all_mounts(&self) -> Vec<Mount<'_>> {
+        let options = Mount::in_options(&Vec::from_iter(self.options.iter().map(String::as_str)));
+        self.mounts.iter().map(|it| Mount::parse(it)).chain(options.into_iter().map(|it| it.1)).collect()
     }
 }
 
@@ -118,7 +142,7 @@ mod tests {
         ] {
             let container =
                 Container { mounts: vec![mount.into()], options: vec![option.into()], ..Container::default() };
-            assert_eq!(container.unmounted_volume(&volume).is_none(), is_kept, "{mount} {option}");
+            assert_eq!(container.unmounted_volumes(&volume).next().is_none(), is_kept, "{mount} {option}");
         }
     }
 }

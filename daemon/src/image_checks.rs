@@ -86,9 +86,7 @@ fn parse_image(name: &str, id: &str) -> Option<FoundImage> {
 pub fn find_images(names: &ImageNames, programs: &Programs) -> Option<FoundImages> {
     let mut found = FoundImages::new();
     for (name, engine) in names {
-        // With `.Id`, Docker reads the raw reply, in which a missing `Volumes` is an error.
-        const FORMAT: &str = "--format={{.ID}}{{range $path, $_ := .Config.Volumes}}\n{{$path}}{{end}}";
-        let lines = run_engine(*engine, ["image", "inspect", FORMAT, "--", name], programs)?;
+        let lines = run_engine(*engine, ["image", "inspect", resource_agents_io::IMAGE_FORMAT, "--", name], programs)?;
         let volumes = lines.lines().skip(1).filter(|it| !it.is_empty()).map(str::to_owned).collect();
         found.extend(parse_image(name, &lines).map(|it| FoundImage { volumes, ..it }));
     }

@@ -138,14 +138,15 @@ fn add_image_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         }
         let images = nodes.clone().flat_map(|(_, status)| &status.images);
         if let Some(container) = agent.container()
-            && let Some(volume) =
-                container.unmounted_volume(images.filter(|it| it.name == container.image).flat_map(|it| &it.volumes))
+            && let Some(volume) = container
+                .unmounted_volumes(images.filter(|it| it.name == container.image).flat_map(|it| &it.volumes))
+                .next()
         {
-            let text =
-                format!("{resource} loses what it writes to {volume} at each start: its image has a volume there");
-            let advice = format!(
-                "Copy the data, and mount a directory at {volume}. To list the volumes of earlier starts, run on each node"
+            let text = format!(
+                "{resource} leaves what it writes to {volume} behind when it moves: its image has a volume there"
             );
+            let advice =
+                format!("Copy the data, and mount a directory at {volume}. To list older volumes, run on each node");
             risks.push(
                 Risk::new(ProblemKind::Resource, format!("{volume} of {resource}"), text)
                     .with_remedy(advice, "paceline doctor"),

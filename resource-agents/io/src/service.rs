@@ -13,6 +13,7 @@ mod container_network;
 mod container_parts;
 mod container_scope;
 mod container_secret;
+mod container_volume;
 mod docker_wrapper;
 mod escaped;
 mod exits;
@@ -33,6 +34,7 @@ mod unit_settings;
 
 pub(crate) use container::container_name;
 pub use container::{image_command, lacks_image, program_directories};
+pub use container_volume::IMAGE_FORMAT;
 pub use docker_wrapper::docker_wrapper;
 pub use escaped::EscapedProcesses;
 pub use exits::ExitWatcher;

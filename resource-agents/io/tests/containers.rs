@@ -159,6 +159,7 @@ async fn containers_are_judged_by_their_processes() {
         is_started_watched_and_stopped(&world).await;
         secrets_reach_the_container_but_not_the_engine(&world).await;
         only_disposable_volumes_are_deleted(&world).await;
+        a_volume_of_the_image_keeps_its_data_and_hides_none(&world).await;
         whatever_was_left_behind_is_replaced(&world).await;
         what_cannot_run_says_why(&world).await;
         a_broken_engine_only_rules_out_an_idle_node(&world).await;
@@ -226,6 +227,25 @@ async fn only_disposable_volumes_are_deleted(world: &World) {
     let left = volumes().into_iter().find(|it| !before.contains(it)).unwrap();
     assert_eq!(left.len(), 64, "{left}");
     world.call(&["volume", "rm", &left]).unwrap();
+}
+
+async fn a_volume_of_the_image_keeps_its_data_and_hides_none(world: &World) {
+    let (image, archive) = (format!("{}-volume", world.image), world.scratch.0.join("image.tar"));
+    world.call(&["import", "--change=VOLUME /data/db", &archive.display().to_string(), &image]).unwrap();
+    let run = "test -e /data/db/row && : >/data/found; : >/data/db/row; trap exit TERM; while :; do sleep 0.1; done";
+    let (run, check) = (Some(run.to_owned()), Some("test -e /data/db/row".to_owned()));
+    let service = Service::Container(Box::new(Container { image: image.clone(), run, check, ..world.container() }));
+    let mut node = world.node();
+    for is_found in [false, true] {
+        assert_eq!(node.ask_within(&service, ServiceAction::Start, TIME_LIMIT).await, (Outcome::Ok, String::new()));
+        assert_eq!(node.ask(&service, ServiceAction::Stop).await, (Outcome::Ok, String::new()));
+        assert_eq!(world.scratch.0.join("found").exists(), is_found);
+    }
+    fs::write(world.scratch.0.join("db/older"), "").unwrap();
+    let (outcome, why) = node.ask(&service, ServiceAction::Start).await;
+    assert!(outcome == Outcome::Error && why.contains("would hide"), "{why}");
+    world.call(&["volume", "rm", &format!("{}.kept-data-db", container_name())]).unwrap();
+    world.call(&["rmi", &image]).unwrap();
 }
 
 async fn whatever_was_left_behind_is_replaced(world: &World) {

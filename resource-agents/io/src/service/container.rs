@@ -97,9 +97,14 @@ impl SharedState {
             Err(_) => {}
         }
         // After a power failure or an interrupted start, the name is still in use.
-        if let Err(verdict) = self.remove_container(task, container, 0).await {
-            return verdict;
-        }
+        let (removal, kept) = tokio::join!(
+            self.remove_container(task, container, 0),
+            self.keep_volumes(resource, container, task.timeout / 4)
+        );
+        let kept = match removal.and(kept.map_err(|why| (Outcome::Error, why))) {
+            Ok(options) => options,
+            Err(verdict) => return verdict,
+        };
         let words = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect::<Vec<String>>();
         let mut args = words(&["run", "--detach", "--pull=never", "--restart=no", "--name", &name]);
         args.extend(logs_to_journal(container).then(|| "--log-driver=journald".to_owned()));
@@ -110,6 +115,7 @@ impl SharedState {
             .filter(|it| Mount::parse(it).source.is_some() && Mount::parse(it).secret().is_none());
         args.extend(mounts.map(|mount| format!("--volume={mount}")));
         args.extend(self.scratch_volumes(resource, container).map(|(name, path)| format!("--volume={name}:{path}")));
+        args.extend(kept);
         let owned = container.clone();
         if let Err(why) = Self::run_blocking(move || check_sources(&owned)).await {
             return (Outcome::Error, why);
@@ -313,20 +319,6 @@ impl SharedState {
             Exit::Code(0) => (Outcome::NotRunning, String::new()),
             _ => self.engine_error(container, &finished),
         }
-    }
-
-    /// Returns the name and the path of each volume whose data is disposable. They have names, so that no other volume
-    /// is deleted with them: an anonymous one may have the only copy of something.
-    fn scratch_volumes<'c>(
-        &self,
-        id: &ResourceId,
-        container: &'c Container,
-    ) -> impl Iterator<Item = (String, &'c str)> {
-        let (name, mounts) = (self.container_name(id), container.mounts.iter().map(|it| Mount::parse(it)));
-        mounts
-            .filter(|it| it.source.is_none())
-            .zip(1..)
-            .map(move |(it, number)| (format!("{name}.scratch-{number}"), it.target))
     }
 
     /// Removes the container. Podman first gives its processes `grace` seconds to end by themselves.

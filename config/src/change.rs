@@ -47,9 +47,11 @@ pub fn diff(old: &Config, new: &Config) -> Vec<String> {
 }
 
 /// Returns the changes from `base` to `active` that `next` would undo or overwrite, as sentences of [`diff`].
+/// Without a base, everything counts as a change.
 #[must_use]
-pub fn overwritten_changes(base: &Config, active: &Config, next: &Config) -> Vec<String> {
-    let [base, active, next] = [base, active, next].map(|it| collect_facts(it).0);
+pub fn overwritten_changes(base: Option<&Config>, active: &Config, next: &Config) -> Vec<String> {
+    let [base, active, next] = [base, Some(active), Some(next)].map(|it| it.map(|it| collect_facts(it).0));
+    let [base, active, next] = [base, active, next].map(Option::unwrap_or_default);
     let mut sentences = Vec::new();
     for key in BTreeSet::from_iter(base.keys().chain(active.keys())) {
         let subject = shorten(&key.1, MAX_SUBJECT);

@@ -50,6 +50,8 @@ pub struct ClusterMemory {
     pub service_names: BTreeMap<ResourceId, ResourceId>,
     /// Jobs that an operator has suspended.
     pub suspended_jobs: BTreeSet<JobId>,
+    /// Author of the cluster file. `apply` asks before it replaces the work of commands or of others.
+    pub author: Option<crate::Author>,
 }
 
 /// Value in place of the record of a database in a restored cluster. The agent then creates no new database.

@@ -202,6 +202,10 @@ pub fn restored() -> Result<(), String> {
         run(&format!("{set}; ! grep -rs -D skip {PLANTED} box"), 0, "stored on a quorum")?;
         let lose_key = "cd box/beta/keys; until mv secrets.key ..; do sleep .1; done";
         run(&format!("timeout 20 sh -c '{lose_key}; until cmp secrets.key ../secrets.key; do sleep .2; done'"), 0, "")?;
+        run("paceline config show | grep -v '^# copy' >own.toml", 0, "")?;
+        let store =
+            "[resources.store]\nimage = 'localhost/none'\nmounts = ['rows:/data']\navoid = ['alpha', 'beta', 'gamma']";
+        run(&format!("echo \"{store}\" | cat own.toml - | paceline apply - --force --yes"), 0, "")?;
         run("paceline resource create off run='sleep 1d'; paceline resource disable off --wait", 0, "")?;
         let backup = "paceline cluster backup backup --ca box/ca --yes";
         run(backup, 2, "--key FILE")?;
@@ -227,6 +231,8 @@ pub fn restored() -> Result<(), String> {
         sandbox
             .wait_for_status("alpha", "all nodes", |status| NODES.iter().all(|node| watch::is_online(status, node)))?;
         run("paceline status", 0, "paceline resource enable off")?;
+        run("paceline status", 0, "paceline resource enable store")?;
+        run("paceline apply own.toml", 2, "resource off: added")?;
         sandbox.check_cluster(&NODES)?;
         run(&set, 0, "already has this value")?;
         run("paceline secret delete db; paceline secret list", 0, "there are no secrets")

@@ -15,7 +15,7 @@ use certificates::Role;
 use client::archive::{pack, unpack};
 use client::{Failure, REPLY_TIMEOUT};
 use config::stored::{PRESENT, migrate};
-use config::{AgentRef, Config, SecretValue, SecretValues};
+use config::{AgentRef, Config, Container, SecretValue, SecretValues, TargetRole};
 use membership_io::{Authority, durable};
 use resource_agents_io::SecretKey;
 use std::collections::BTreeMap;
@@ -167,10 +167,11 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     let config = config::parse_stored(text)
         .config
         .ok_or_else(|| Failure::refused(format!("this version cannot read the cluster file in {}", file.display())))?;
-    if mark.memory.is_none() {
+    let memory = mark.memory.get_or_insert_with(|| {
         context.output.note("this backup has no overrides: after a restore of all nodes, disabled resources start");
-        mark.memory = Some(assume_databases(&config).into());
-    }
+        assume_databases(&config).into()
+    });
+    disable_users_of_volumes(&config, memory, context);
     machine.check_host(config.cluster.port, context)?;
     let node = machine.name()?;
     if !config.nodes.contains_key(&node) {
@@ -284,6 +285,18 @@ fn assume_databases(config: &Config) -> ClusterMemory {
         .cluster
         .extend(databases.map(|(name, _)| (format!("{REPLICATION}{name}"), LOST_RECORD.to_owned())));
     memory
+}
+
+/// Disables the containers with named volumes. On a new host, the engine would give them empty ones.
+fn disable_users_of_volumes(config: &Config, memory: &mut ClusterMemory, context: &Context<'_>) {
+    for (name, agent) in &config.resources {
+        let Some(volume) = agent.container().and_then(Container::named_volume) else { continue };
+        memory.overrides.target_roles.insert(name.clone(), TargetRole::Stopped);
+        context.output.note(&format!(
+            "if all nodes are restored, {name} is disabled: restore its volume {volume}, and run: paceline resource \
+             enable {name}"
+        ));
+    }
 }
 
 /// Returns the files in a backup by name. All required files are present.

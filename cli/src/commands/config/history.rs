@@ -122,6 +122,11 @@ pub(in crate::commands) fn overwritten_by(
     let versions = request_versions(client)?;
     let me = User::from_uid(geteuid()).ok().flatten().map_or_else(|| geteuid().to_string(), |it| it.name);
     let is_whole = |it: &&VersionReport| it.author.as_ref().is_none_or(|it| !it.is_edit && it.user == me);
+    // The first revision has an author only after a restore, which has lost the earlier ones.
+    let is_restored = versions.first().is_some_and(|it| it.revision == Revision(1) && it.author.is_some());
+    if is_restored && !versions.iter().any(|it| is_whole(&it)) && copy.is_none() {
+        return Ok(config::overwritten_changes(None, active, next));
+    }
     let last_whole =
         versions.iter().rfind(is_whole).or(versions.first()).map(|it| DraftBase::from_revision(it.revision));
     for base in copy.into_iter().chain(last_whole).filter(|base| versions.iter().any(|it| it.revision == base.revision))
@@ -131,7 +136,7 @@ pub(in crate::commands) fn overwritten_by(
         // In another cluster, the same revision can have another text.
         if base.is_text(&text) != Some(false) {
             let base = (!is_active).then(|| parse_stored(&text).config).flatten();
-            return Ok(base.map(|base| config::overwritten_changes(&base, active, next)).unwrap_or_default());
+            return Ok(base.map(|base| config::overwritten_changes(Some(&base), active, next)).unwrap_or_default());
         }
     }
     Ok(Vec::new())

@@ -9,7 +9,7 @@ impl Cib {
     /// Returns the memory for a backup.
     #[must_use]
     pub fn memory(&self) -> ClusterMemory {
-        let Durable { overrides, attributes, service_names, jobs, .. } = &self.durable;
+        let Durable { overrides, attributes, service_names, jobs, author, .. } = &self.durable;
         let mut attributes = attributes.clone();
         let is_read = |name: &String| self.definitions.written.used_attributes().contains(name.as_str());
         attributes.nodes.values_mut().for_each(|all| all.retain(|name, _| is_read(name)));
@@ -20,7 +20,8 @@ impl Cib {
             overrides.moves.remove(&passing);
         }
         let suspended_jobs = jobs.iter().filter(|(_, it)| it.suspended).map(|(name, _)| name.clone()).collect();
-        ClusterMemory { overrides, attributes, service_names: service_names.0.clone(), suspended_jobs }
+        let (service_names, author) = (service_names.0.clone(), author.clone());
+        ClusterMemory { overrides, attributes, service_names, suspended_jobs, author }
     }
 }
 
@@ -28,7 +29,8 @@ impl Durable {
     /// Returns the first state of a restored cluster with the memory of its backup.
     #[must_use]
     pub fn with_memory(mut self, memory: ClusterMemory) -> Durable {
-        let ClusterMemory { overrides, attributes, service_names, suspended_jobs } = memory;
+        let ClusterMemory { overrides, attributes, service_names, suspended_jobs, author } = memory;
+        self.author = author;
         (self.overrides, self.attributes, self.service_names.0) = (overrides, attributes, service_names);
         self.jobs
             .extend(suspended_jobs.into_iter().map(|it| (it, JobState { suspended: true, ..JobState::default() })));

@@ -250,6 +250,7 @@ impl StateDirectory {
         self.update_history(durable, is_other_file);
         let moved = moved_passwords::find(last.as_ref(), durable);
         if !moved.is_empty() && moved_passwords::replace(&self.path, self.first_file.as_deref(), &moved) {
+            moved_passwords::erase_in_events(&self.path, &moved);
             DecisionFiles::new(&self.path).replace_values(moved);
         }
         Ok(())

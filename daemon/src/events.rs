@@ -20,6 +20,9 @@ use tokio::sync::mpsc;
 const FILE: &str = "events.jsonl";
 const PREVIOUS: &str = "events.previous.jsonl";
 
+/// Names of the files, the older one first.
+pub(crate) const FILES: [&str; 2] = [PREVIOUS, FILE];
+
 /// Maximum size of a file in bytes: about 25,000 events.
 const MAX_FILE_SIZE: u64 = 8 * 1024 * 1024;
 
@@ -110,7 +113,7 @@ impl EventReader {
 /// Returns the last events of earlier incarnations of this daemon, oldest first, up to [`MAX_OLD_BYTES`].
 pub fn read_last_events(directory: &Path) -> Vec<Event> {
     let mut text = Vec::new();
-    for name in [PREVIOUS, FILE] {
+    for name in FILES {
         if let Err(error) = membership_io::ignore_missing(read_end(&directory.join(name), &mut text)) {
             tracing::warn!("cannot read old events from {}: {error}", directory.join(name).display());
         }
@@ -131,7 +134,7 @@ struct EventFiles(LineFiles);
 
 impl EventFiles {
     fn new(directory: &Path) -> EventFiles {
-        EventFiles(LineFiles::new([PREVIOUS, FILE].map(|name| directory.join(name)), MAX_FILE_SIZE))
+        EventFiles(LineFiles::new(FILES.map(|name| directory.join(name)), MAX_FILE_SIZE))
     }
 
     fn run_tasks(mut self, queue: &Receiver<EventTask>) {

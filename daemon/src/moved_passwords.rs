@@ -4,8 +4,10 @@
 use cib::Durable;
 use config::{SecretSource, SecretValues};
 use membership_io::durable;
+use resource_agents::OUTPUT_LEADS;
 use serde_json::Value;
 use std::fs;
+use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 /// Returns a cluster file with references in place of these secrets; `None` if it has none of them.
@@ -49,6 +51,35 @@ pub fn replace(state: &Path, first: Option<&Path>, moved: &SecretValues) -> bool
         written.inspect_err(|error| tracing::warn!("{} still has the value of a secret: {error}", path.display())).ok()
     };
     files.map(|it| it.path()).chain(first.map(Path::to_owned)).filter(|it| rewrite(it).is_some()).count() > 0
+}
+
+/// Overwrites the values in the output that stored events quote. The lengths stay, because another thread appends.
+pub fn erase_in_events(state: &Path, moved: &SecretValues) {
+    let forms = Vec::from_iter(moved.values().map(|it| Value::from(it.expose()).to_string()));
+    let erase = |path: &Path| {
+        let (bytes, file) = (fs::read(path)?, fs::OpenOptions::new().write(true).open(path)?);
+        let mut start = 0;
+        for line in bytes.split_inclusive(|it| *it == b'\n') {
+            let text = str::from_utf8(line).unwrap_or_default();
+            let output = OUTPUT_LEADS.iter().filter_map(|it| Some(text.find(it)? + it.len())).min();
+            let end =
+                text.match_indices('"').map(|it| it.0).find(|&at| Some(at) >= output && !text[..at].ends_with('\\'));
+            for (output, form) in
+                output.zip(end).into_iter().flat_map(|it| forms.iter().map(move |form| (it.0..it.1, form)))
+            {
+                for (at, value) in text[output.clone()].match_indices(&form[1..form.len() - 1]) {
+                    file.write_all_at(&vec![b'*'; value.len()], (start + output.start + at) as u64)?;
+                }
+            }
+            start += line.len();
+        }
+        Ok(())
+    };
+    for path in crate::events::FILES.map(|it| state.join(it)) {
+        if let Err(error) = membership_io::ignore_missing(erase(&path)) {
+            tracing::warn!("{} may still have the value of a secret: {error}", path.display());
+        }
+    }
 }
 
 fn replace_in_json(json: &mut Value, moved: &SecretValues) -> bool {

@@ -40,6 +40,11 @@ pub(super) fn report_references(path: &[&str], table: &DeTable<'_>, config: &Con
         for item in value.get_ref().as_array().map_or(std::slice::from_ref(value), |all| all) {
             item.get_ref().as_table().into_iter().for_each(|inner| report_references(&path, inner, config, report));
             let Some(text) = item.get_ref().as_str() else { continue };
+            let is_typo = ["${secrets:", "${SECRET:", "${Secret:", "${ secret:"].iter().any(|it| text.contains(it));
+            if is_typo && matches!(path[..], [_, _, .., "params" | "env", _]) {
+                let message = format!("`{}` refers to no secret, and is passed as it is written", name.get_ref());
+                report.warning(item.span(), message, Some("write \"${secret:NAME}\"".to_owned()));
+            }
             // `${secret:-x}` and `${secret:2}` are expansions of the shell.
             let is_reference = |it: &SecretSource| !it.to_string().split(':').nth(1).is_some_and(is_expansion);
             let is_container = |name: &str| config.resources.get(name).is_none_or(|it| it.container().is_some());

@@ -1,4 +1,4 @@
-//! From format 7 to 8. In release 0.1.0, a remote node could run every resource.
+//! Migrates from format 7 to 8. In release 0.1.0, a remote node could run every resource.
 
 use super::{OldChoice, accept, named_tables, to_text};
 use crate::NodeId;

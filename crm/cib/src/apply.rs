@@ -491,6 +491,7 @@ impl Cib {
         self.drop_orphaned_overrides();
         self.durable.reboots.retain_nodes(|node| self.config.nodes.contains_key(node));
         self.drop_removed_jobs();
+        self.mask_job_output();
         self.drop_removed_histories();
         self.status.fenced_for.update(&mut self.status.nodes, &before, &self.definitions);
         self.drop_outdated_answers(&before);

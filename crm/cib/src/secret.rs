@@ -167,3 +167,18 @@ pub(crate) fn change_secret(
     cib.create_version(context);
     Ok(Some(ChangeNews::Secret(name.clone())))
 }
+
+impl Cib {
+    /// Removes the secrets from what jobs have printed while these were values of the cluster file.
+    pub(crate) fn mask_job_output(&mut self) {
+        let runs = self.durable.jobs.values_mut().flat_map(|it| &mut it.runs);
+        let mut ends = runs.filter_map(|it| it.end.as_mut()).peekable();
+        if self.durable.protocol < membership::ONE_COPY_PROTOCOL || ends.peek().is_none() {
+            return;
+        }
+        let mask = resource_agents::Mask::new(self.durable.secrets.values().map(SecretValue::expose));
+        for text in ends.flat_map(|it| it.failure.iter_mut().chain([&mut it.output])) {
+            *text = mask.apply(text);
+        }
+    }
+}

@@ -103,8 +103,8 @@ pub fn everywhere() -> Result<(), String> {
             "for file in bundle/*/state/decisions/*; do tail -n +2 $file | zcat -f; done | grep -c {MARK} | grep -x 0"
         );
         shell(&hosts, "alpha", &inputs)?;
-        // Logs keep what services have printed before the move.
-        let files = format!("! grep -rsaF -D skip --exclude-dir=machines {MARK} . | grep -v {CUSTOMER} >&2");
+        // Journals keep what services have printed before the move.
+        let files = format!("! grep -rsaF -D skip --exclude-dir=machines {MARK} . >&2");
         shell(&hosts, "alpha", &files)?;
         expect_in_no_file(&hosts, &[FAR], &format!("{MARK}-url"))
     };

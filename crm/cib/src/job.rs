@@ -403,6 +403,10 @@ impl Cib {
             (JobChange::Reset | JobChange::Terminate(_) | JobChange::Suspend(_), _) | (_, None) => return Ok(None),
         }
         self.durable.jobs.insert(name.clone(), state);
+        if matches!(change, JobChange::End { .. }) {
+            // The run may have begun before a value moved into a secret.
+            self.mask_job_output();
+        }
         self.create_version(context);
         Ok(Some(ChangeNews::Job(name.clone(), change.clone())))
     }

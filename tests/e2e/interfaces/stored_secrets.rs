@@ -225,7 +225,8 @@ pub fn restored() -> Result<(), String> {
             // In a tie, the state of the first node would win.
             let option = if node == "gamma" { "--key key" } else { "--key key --without-secrets" };
             run(&format!("test ! -e {node}; {restore} {option}; ! grep -r {PLANTED} {node}"), 0, "")?;
-            run(&format!("rm -r box/{node}/state/* box/{node}/keys; cp -a {node}/keys box/{node}"), 0, "")?;
+            let copy = format!("cp -a {node}/keys {node}/first-start.toml box/{node}");
+            run(&format!("rm -r box/{node}/state/* box/{node}/keys; {copy}"), 0, "")?;
         }
         NODES.iter().try_for_each(|node| sandbox.sandbox("start", node))?;
         sandbox

@@ -4,4 +4,5 @@
 
 mod cases;
 mod fuzz;
+mod recorded;
 mod reference;

@@ -62,7 +62,7 @@ pub fn there_and_back() -> Result<(), String> {
         page::write_files(machine, directory)?;
         pacemaker::install_config(machine)
     })?;
-    // All hosts see the PID file, so they need different PIDs: see `findings/probe-that-finds-itself.sh`.
+    // All hosts see the PID file, so they need different PIDs: a probe of `pgsql` fails if its own shell has that one.
     for (node, pid) in NODES.iter().zip([10_000, 20_000, 30_000]) {
         page.hosts.run(node, &["unshare", "--mount-proc", "sysctl", &format!("kernel.ns_last_pid={pid}")])?;
     }

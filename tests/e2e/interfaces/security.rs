@@ -1,5 +1,4 @@
-//! Attacks by a damaged file, by local users and by other hosts. `tests/past-faults.md` names the test for each
-//! fault.
+//! Attacks by a damaged file, by local users and by other hosts.
 
 use crate::harness::programs::KilledOnDrop;
 use crate::harness::sandbox::{NODES, Sandbox, service, with};

@@ -106,7 +106,7 @@ pub fn upgrade() -> Result<(), String> {
     let mut page = version_18().and_then(|_| create_database())?;
     let install = format!("mkdir /usr/lib/postgresql/18 && ln -s {} /usr/lib/postgresql/18/bin", PROGRAMS[1]);
     NODES.iter().try_for_each(|node| page.hosts.run(node, &["sh", "-c", &install]).map(drop))?;
-    // The package of 18 can be older than that of 15: see `findings/upgrade-to-an-older-minor-release.sh`.
+    // 15.20 gives each column the option `pg_attver`, which 18.6 refuses, although `pg_upgrade --check` passes.
     let forget = "UPDATE pg_attribute SET attoptions = NULL WHERE attrelid = 'orders'::regclass";
     page.hosts.run("alpha", &["runuser", "-u", "postgres", "--", "psql", "-h/run/postgresql", "app", "-c", forget])?;
     run_with_waits(&mut page, include_str!("../../../docs/postgresql/upgrade.md"))?;

@@ -31,26 +31,20 @@ pub struct Config {
     /// Fencing levels of each node, in the order in which they are tried. Nodes without a fence device are absent.
     pub levels: BTreeMap<NodeId, Vec<Level>>,
     /// Alerts: `[alerts.*]`.
-    #[serde(default)]
     pub alerts: BTreeMap<AlertId, Alert>,
     /// Scheduled commands: `[jobs.*]`.
-    #[serde(default)]
     pub jobs: BTreeMap<JobId, Job>,
     /// Users and groups with a role: `[access]`.
-    #[serde(default)]
     pub access: Access,
     /// Cluster-wide options: `[properties]`.
     pub properties: Properties,
     /// Names of resources and groups in file order, which breaks ties in placement and sorts the status output.
     pub resource_order: Vec<ResourceId>,
     /// Line that defines each of them, counted from 1.
-    #[serde(default)]
     pub resource_lines: BTreeMap<ResourceId, u32>,
     /// Nodes, resources and constraints in the form that the scheduler reads.
-    #[serde(default)]
     pub written: Configuration,
     /// Parts of the file that only an earlier release accepted.
-    #[serde(default)]
     pub leftovers: crate::stored::Leftovers,
 }
 
@@ -60,16 +54,8 @@ pub const FAST_TOKEN: Duration = Duration::from_millis(300);
 /// Default of `accelerated-window`, in packets.
 pub const ACCELERATED_WINDOW: u16 = 128;
 
-fn accelerated_window() -> u16 {
-    ACCELERATED_WINDOW
-}
-
 /// Default of `certificate-validity`.
 pub const CERTIFICATE_VALIDITY: Duration = Duration::from_secs(365 * 86_400);
-
-fn certificate_validity() -> Duration {
-    CERTIFICATE_VALIDITY
-}
 
 /// Options of the table `[cluster]`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -80,18 +66,14 @@ pub struct Cluster {
     /// derived from it.
     pub token: Duration,
     /// `accelerated-window`: maximum number of packets that a node sends after passing on the token (default 128).
-    #[serde(default = "accelerated_window")]
     pub accelerated_window: u16,
     /// `port`: default UDP port of addresses (default 5405).
     pub port: u16,
     /// `mtu`: maximum UDP payload that all links carry unfragmented, in bytes; `None` to detect it per link.
-    #[serde(default)]
     pub mtu: Option<u16>,
     /// `link-mode`: use of redundant links (default passive).
-    #[serde(default)]
     pub link_mode: LinkMode,
     /// `certificate-validity`: validity of new certificates of nodes (default one year).
-    #[serde(default = "certificate_validity")]
     pub certificate_validity: Duration,
 }
 

@@ -15,10 +15,8 @@ pub struct Node {
     /// Votes in quorum decisions (default 1; 0 for an observer).
     pub votes: u32,
     /// Role of the node (default: member).
-    #[serde(default)]
     pub role: NodeRole,
     /// Resource that runs this remote node as a guest: a virtual machine or a system container.
-    #[serde(default)]
     pub guest_of: Option<ResourceId>,
     /// `true` if this remote node may run resources that were not given to it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -17,10 +17,8 @@ const HELD_BY: &str = "maintenance of ";
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Overrides {
     /// Modes of nodes: `paceline node standby|maintenance|online NODE`.
-    #[serde(default)]
     pub nodes: BTreeMap<NodeId, NodeMode>,
     /// Target roles of resources: `paceline resource enable|disable RESOURCE`.
-    #[serde(default)]
     pub target_roles: BTreeMap<ResourceId, TargetRole>,
     /// Maintenance mode of the cluster, and unmanaged resources. These add to what the cluster file sets.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -29,7 +27,6 @@ pub struct Overrides {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub held: BTreeSet<(ResourceId, NodeId)>,
     /// Destinations of moves: `paceline resource move RESOURCE NODE`, until `paceline resource clear RESOURCE`.
-    #[serde(default)]
     pub moves: BTreeMap<ResourceId, NodeId>,
     /// Resources in `moves` whose move ends by itself once they have moved.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]

@@ -15,16 +15,12 @@ pub struct QuorumOptions {
     /// `None` for the default: `true` with `two-node`, otherwise `false`.
     pub wait_for_all: Option<bool>,
     /// `auto-tie-breaker`: node whose half stays quorate when the votes are split equally; `None` for neither half.
-    #[serde(default)]
     pub auto_tie_breaker: Option<TieBreaker>,
     /// `last-man-standing`: lost nodes stop counting, so that nodes can be lost one after the other.
-    #[serde(default)]
     pub last_man_standing: bool,
     /// `last-man-standing-window`: time after which lost nodes stop counting.
-    #[serde(default)]
     pub last_man_standing_window: Duration,
     /// `[quorum.arbiter]`: an external service with votes of its own.
-    #[serde(default)]
     pub arbiter: Option<Arbiter>,
 }
 

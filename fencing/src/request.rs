@@ -34,13 +34,10 @@ pub struct FencingRequest {
     /// Delay before the first attempt. In a cluster of two nodes, a more important target can fence this node first.
     pub head_start: Duration,
     /// Purpose of the request.
-    #[serde(default)]
     pub purpose: FencingPurpose,
     /// Index of the level for the first attempt. A test begins with a device that was wrong.
-    #[serde(default)]
     pub first_level: usize,
     /// `true` if the present attempt tests devices that were wrong, and may call them.
-    #[serde(default)]
     pub is_retest: bool,
     /// Member that was lost last during the present attempt. It may have called the devices.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -49,10 +46,8 @@ pub struct FencingRequest {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_lost_caller: bool,
     /// Devices that may have switched off, and are switched on when the request is closed.
-    #[serde(default)]
     pub then_on: Vec<DeviceId>,
     /// Wall clock at the end of the last failed attempt, milliseconds since 1970; 0 if there was none.
-    #[serde(default)]
     pub failed_ms: u64,
     /// User who requested the fencing; `None` if the cluster did.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -13,12 +13,10 @@ pub struct Versions {
     pub newest: u8,
 }
 
-/// Protocol versions that this release supports. The table also lists versions that are no longer supported.
+/// Protocol versions that this release supports.
 ///
 /// | version | changes                                                                                  |
 /// |---------|------------------------------------------------------------------------------------------|
-/// | 5       | the DC's orders fully define services without an agent; older versions cannot read them  |
-/// | 6       | members report which devices would fence which node; older versions cannot read this     |
 /// | 7       | first version of a release: later releases can add fields to the messages of members     |
 /// | 8       | the cluster file must accept the risks of its fence devices; see `config::stored`        |
 /// |         | a node in maintenance holds its services; nodes search for second copies                 |

@@ -35,7 +35,6 @@ pub(crate) fn host_addresses() -> Vec<IpAddr> {
 
 /// Removes addresses that services of a stopped sandbox may have added, unless the host had them before.
 pub(crate) fn remove(layout: &Layout, description: &SandboxDescription) {
-    // A sandbox of an older release has not stored the previous addresses.
     let Some(before) = &description.addresses else { return };
     let stored = |seat| fs::read_to_string(layout.node_dir(seat).join("state/cib.json")).ok();
     let durable = description.seats.iter().filter_map(|seat| stored(&seat.name));

@@ -317,7 +317,7 @@ fn spawn(layout: &Layout, what: &[&str], log: &Path, guarded: bool) -> Result<()
     let mut command = Command::new(own_program()?);
     command.arg("sandbox").args(what).arg("--dir").arg(layout.dir());
     if guarded {
-        command.arg("--foreground-guard").stdin(Stdio::inherit());
+        command.arg("--guard").stdin(Stdio::inherit());
     } else {
         command.stdin(Stdio::null());
     }

@@ -32,7 +32,7 @@ pub(crate) enum SandboxCommand {
         #[arg(long, hide = true)]
         pacelined: Option<PathBuf>,
         /// Stop everything when standard input is closed
-        #[arg(long, hide = true, alias = "foreground-guard")]
+        #[arg(long, hide = true)]
         guard: bool,
         #[command(flatten)]
         how: RunOptions,
@@ -89,7 +89,7 @@ pub(crate) enum SandboxCommand {
     Machine {
         #[command(flatten)]
         target: SandboxNode,
-        #[arg(long, alias = "foreground-guard")]
+        #[arg(long)]
         guard: bool,
     },
     /// Simulated network between the nodes
@@ -97,7 +97,7 @@ pub(crate) enum SandboxCommand {
     Switch {
         #[command(flatten)]
         place: SandboxOptions,
-        #[arg(long, alias = "foreground-guard")]
+        #[arg(long)]
         guard: bool,
     },
 }

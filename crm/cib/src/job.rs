@@ -44,13 +44,11 @@ const LATE_MS: u64 = 60_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JobState {
     /// Next scheduled time; `None` until the DC has determined it for a new job or schedule.
-    #[serde(default)]
     pub next: Option<NextTime>,
     /// Scheduled time of the last run that had one, milliseconds since 1970. No run gets this time or an earlier one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_due_ms: Option<u64>,
     /// Last runs, latest last. Only the latest may not have ended yet.
-    #[serde(default)]
     pub runs: Vec<JobRun>,
     /// `true` if the latest run must end, or had to, because its resource is about to stop.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

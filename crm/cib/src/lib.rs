@@ -78,10 +78,8 @@ pub struct Durable {
     /// Version of this content.
     pub generation: Generation,
     /// Changes by operators and agents that this content has.
-    #[serde(default)]
     pub changes: ChangeLog,
     /// Last version that each node is known to have stored, and that a quorum has too.
-    #[serde(default)]
     pub stored_by: BTreeMap<NodeId, Generation>,
     /// Active protocol version, which all nodes support. It is also the format of `text`.
     #[serde(default = "first_protocol", skip_serializing_if = "is_first_protocol")]
@@ -89,30 +87,23 @@ pub struct Durable {
     /// Cluster file exactly as the operator wrote it, including comments.
     pub text: String,
     /// Revision of the cluster file.
-    #[serde(default)]
     pub revision: Revision,
     /// Author of the cluster file; `None` for the initial file.
-    #[serde(default)]
     pub author: Option<Author>,
     /// Operator overrides of the cluster file.
     pub overrides: Overrides,
     /// Permanent attributes, set by agents and operators.
-    #[serde(default)]
     pub attributes: Attributes,
     /// Values for the references `${secret:NAME}`. They must not reach a disk or a client in this form.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub secrets: Arc<SecretValues>,
     /// Number of each node, for agents that identify nodes by number.
-    #[serde(default)]
     pub numbers: NodeNumbers,
     /// Nodes whose votes count; `None` if these are all voting nodes of the cluster file.
-    #[serde(default)]
     pub roll: Option<VoterRoll>,
     /// Set after an operator forced quorum, until a majority of all nodes counts again.
-    #[serde(default)]
     pub forced: Option<ForcedQuorum>,
     /// Fingerprints of revoked certificates, with the nodes that they were issued for.
-    #[serde(default)]
     pub revoked: BTreeMap<String, NodeId>,
     /// Serial number below which the certificates of each node are revoked. Each member copies it to its trust list,
     /// where it stays whichever version wins.
@@ -137,7 +128,6 @@ pub struct Durable {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub inventory_due: BTreeSet<NodeId>,
     /// Last fencings and failed fencing attempts.
-    #[serde(default)]
     pub fencings: fencing::History,
     /// [`FencingStatus::wrong`] at the time of this version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -149,10 +139,8 @@ pub struct Durable {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub guarded: BTreeSet<NodeId>,
     /// Number of the last incident; 0 if there was none.
-    #[serde(default)]
     pub last_incident: u64,
     /// Resources that left the cluster file and may still run, oldest file first.
-    #[serde(default)]
     pub removed: Vec<RemovedResources>,
     /// Primitives that the cluster file has added or redefined, and those of earlier files that had not started by
     /// then.

@@ -76,7 +76,6 @@ pub struct Status {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub started: Arc<BTreeSet<ResourceId>>,
     /// Last applied change of each node, so that a repeated change is applied only once.
-    #[serde(default)]
     pub counters: BTreeMap<NodeId, ChangeCounter>,
     /// Active overrides with the wall clock at which the cluster noticed them, milliseconds since 1970.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -118,7 +117,6 @@ pub struct NodeStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub emptied: Option<Incarnation>,
     /// Temporary attributes.
-    #[serde(default)]
     pub attributes: BTreeMap<String, String>,
     /// New values of temporary attributes that are not active yet.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -127,10 +125,8 @@ pub struct NodeStatus {
     pub resources: ResourceMap<History>,
     /// Resources that may have arrived by live migration although no record shows it, until this node has reported on
     /// them.
-    #[serde(default)]
     pub arrivals: BTreeSet<ResourceId>,
     /// Risks of the node's host, as reported by the node.
-    #[serde(default)]
     pub risks: Vec<Risk>,
     /// Container images of the host, as reported by the node.
     #[serde(default, skip_serializing_if = "FoundImages::is_empty")]
@@ -204,7 +200,6 @@ pub struct History {
     /// Last result in each [`RecordSlot`].
     pub records: Vec<OperationRecord>,
     /// Last failure since failures were cleared, even if a later operation succeeded.
-    #[serde(default)]
     pub last_failure: Option<Box<OperationRecord>>,
     /// Reason why the last notification of the running service failed, if it did.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -214,10 +209,8 @@ pub struct History {
     /// Failures that count against `migration-threshold`, by operation.
     pub failures: Vec<FailureCount>,
     /// Series of failures that restarts did not fix.
-    #[serde(default)]
     pub setbacks: FailureSeries,
     /// Call number since which the resource runs, or may run although its results were deleted; 0 otherwise.
-    #[serde(default)]
     pub runs_since: u64,
     /// Value of [`History::changed_ms`] at the last cleanup, while the service keeps running.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -235,7 +228,6 @@ pub struct History {
     pub last_seen: LastSeen,
     /// Definition of the last start or reload, or of the last operation for the stopped service, such as the probe that
     /// found it. See [`History::running_definition`].
-    #[serde(default)]
     pub started: Option<Definition>,
 }
 
@@ -372,10 +364,8 @@ pub struct OperationRecord {
     /// Wall clock of the reporting node, milliseconds since 1970.
     pub wall_ms: u64,
     /// Fingerprint of the parameters: [`PendingOrder::fingerprint`] of the order.
-    #[serde(default)]
     pub fingerprint: Option<String>,
     /// Source and target of a live migration.
-    #[serde(default)]
     pub migration: Option<(NodeId, NodeId)>,
     /// `true` for a probe that could not run the agent, and counts as "not running" until it is repeated.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -453,16 +443,13 @@ pub struct PendingOrder {
     /// Outcome that the plan assumes; see [`resource_agents::Operation::expect`].
     pub expect: Outcome,
     /// Fingerprint of the parameters, which the scheduler compares with that of the current configuration.
-    #[serde(default)]
     pub fingerprint: Option<String>,
     /// Source and target of a live migration.
-    #[serde(default)]
     pub migration: Option<(NodeId, NodeId)>,
     /// Set if there was no quorum at the time of the order. Some agents need it to set attributes in probes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub without_quorum: bool,
     /// Set if the service may have arrived by migration since the order. A "not running" result is then inconclusive.
-    #[serde(default)]
     pub doubted: bool,
     /// `true` if another probe became due meanwhile. People may have started the service since its check.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -488,19 +475,15 @@ pub struct FencingStatus {
     /// Open requests, by id.
     pub open: BTreeMap<RequestId, FencingRequest>,
     /// Completed fencings and failed attempts that are not stored in the durable part yet.
-    #[serde(default)]
     pub unstored: fencing::History,
     /// Number of the next request.
     pub next: u64,
     /// Node on which each fence agent must run for automatic unfencing, according to its metadata. `None` if the agent
     /// has none or no member could read it.
-    #[serde(default)]
     pub agents: BTreeMap<String, Option<UnfencingMode>>,
     /// Progress of unfencing for each node.
-    #[serde(default)]
     pub unfencing: BTreeMap<NodeId, Unfencing>,
     /// Last replies of fence devices to checks if they could fence a node.
-    #[serde(default)]
     pub answers: Vec<DeviceAnswer>,
     /// Reports of devices that a node is off, by number, until it has booted or replied.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -519,6 +502,5 @@ pub struct FencingStatus {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub power_on: BTreeMap<NodeId, PowerOn>,
     /// Incarnation and timeout of each node that has armed its watchdog. The entry of a lost node is kept.
-    #[serde(default)]
     pub armed: BTreeMap<NodeId, (Incarnation, Duration)>,
 }

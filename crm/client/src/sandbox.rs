@@ -35,8 +35,7 @@ pub struct SandboxDescription {
     pub pacelined: PathBuf,
     /// Nodes of the sandbox.
     pub seats: Vec<SandboxNode>,
-    /// Addresses of this host before the sandbox was started.
-    #[serde(default)]
+    /// Addresses of this host before the sandbox was started; `None` if the description is lost.
     pub addresses: Option<Vec<IpAddr>>,
 }
 

@@ -12,16 +12,12 @@ pub struct Electorate {
     /// Votes of each voting node.
     pub votes: BTreeMap<NodeId, u32>,
     /// `true` if a node that has fenced the other one takes its vote. Until then, quorum needs both.
-    #[serde(default)]
     pub two_node: bool,
     /// Rule that selects the partition that keeps quorum in a tie.
-    #[serde(default)]
     pub tie_breaker: Option<TieBreaker>,
     /// Votes of an external arbiter, which grants them to one view at a time; 0 without an arbiter.
-    #[serde(default)]
     pub external: u32,
     /// Arbiter that has these votes. The votes of another one do not count.
-    #[serde(default)]
     pub arbiter: Option<Arbiter>,
 }
 

@@ -30,7 +30,6 @@ pub struct VoterRoll {
     /// Electorate that is active on this node.
     pub settled: Electorate,
     /// Proposed electorate. It may already be active on other nodes.
-    #[serde(default)]
     pub pending: Option<Electorate>,
 }
 

@@ -249,7 +249,6 @@ fn format_resources(summary: &Summary, detail: Detail, clock: &Clock, paint: Pai
         _ => resource.since_ms.map(|since| format!("for {}", clock.age(since))),
     };
     let ages: Vec<String> = resources.iter().map(|resource| since(resource).unwrap_or_default()).collect();
-    // Reports of earlier releases have no times.
     let age_width = match max_width(ages.iter().map(String::as_str), 0, 18) {
         0 => 0,
         width => width + 2,

@@ -1,6 +1,7 @@
 //! Identity of the current boot, for files that must not outlive it.
 
 use crate::installed_program::is_in_sandbox;
+use procfs_core::{FromRead, process::Stat};
 use std::fs;
 use std::process::Command;
 use std::sync::OnceLock;
@@ -31,9 +32,7 @@ fn with_soft_reboots(count: &str) -> String {
 /// start time of the first process.
 pub fn kernel_boot_id() -> String {
     let kernel = fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap_or_default();
-    let first = fs::read_to_string("/proc/1/stat").unwrap_or_default();
-    // The process name may contain spaces. The start time is the 22nd field, the 20th after the name.
-    let began = first.rsplit(')').next().and_then(|rest| rest.split_whitespace().nth(19)).unwrap_or_default();
+    let began = Stat::from_file("/proc/1/stat").map(|first| first.starttime.to_string()).unwrap_or_default();
     let of_sandbox = std::env::var(SANDBOX_BOOT).unwrap_or_default();
     format!("{} {began}{of_sandbox}", kernel.trim())
 }

@@ -7,6 +7,7 @@ use nix::errno::Errno;
 use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::Pid;
+use procfs_core::{FromRead, process::Stat};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
@@ -25,8 +26,8 @@ pub(crate) fn all_processes() -> impl Iterator<Item = Pid> {
 pub(crate) fn descendants(root: Pid) -> BTreeSet<Pid> {
     let mut children: BTreeMap<Pid, Vec<Pid>> = BTreeMap::new();
     for pid in all_processes() {
-        if let Some(parent) = parent(pid) {
-            children.entry(parent).or_default().push(pid);
+        if let Some(stat) = read_stat(pid) {
+            children.entry(Pid::from_raw(stat.ppid)).or_default().push(pid);
         }
     }
     let mut found = BTreeSet::new();
@@ -37,13 +38,9 @@ pub(crate) fn descendants(root: Pid) -> BTreeSet<Pid> {
     found
 }
 
-/// Returns the parent of a process, or `None` if the process has ended.
-fn parent(pid: Pid) -> Option<Pid> {
-    let stat = std::fs::read(format!("/proc/{pid}/stat")).ok()?;
-    let stat = String::from_utf8_lossy(&stat);
-    // The name of the program is in parentheses and may contain anything. State and parent follow the last parenthesis.
-    let (_, rest) = stat.rsplit_once(')')?;
-    rest.split_whitespace().nth(1)?.parse().ok().map(Pid::from_raw)
+/// Returns the state of a process, or `None` if the process has ended.
+fn read_stat(pid: Pid) -> Option<Stat> {
+    Stat::from_file(format!("/proc/{pid}/stat")).ok()
 }
 
 /// Collects each child that has ended, and passes it to `ended`.
@@ -104,8 +101,7 @@ pub(crate) fn kill_descendants(
 }
 
 fn describe_process(pid: Pid) -> String {
-    let name = std::fs::read_to_string(format!("/proc/{pid}/comm")).unwrap_or_default();
-    format!("{} {pid}", name.trim())
+    format!("{} {pid}", read_stat(pid).map(|stat| stat.comm).unwrap_or_default())
 }
 
 #[cfg(test)]

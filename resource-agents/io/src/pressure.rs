@@ -1,6 +1,7 @@
 //! Detects an overload of this host with the kernel's pressure stall information (`Documentation/accounting/psi.rst`).
 //! That takes seconds, so the run queue counts too while many agents start.
 
+use procfs_core::{FromRead, LoadAverage};
 use std::fs::File;
 use std::io::{self, Write};
 use std::time::{Duration, Instant};
@@ -41,9 +42,7 @@ impl RunQueue {
     /// Returns the time for which this host counts as overloaded from now on, if that is news.
     pub fn check(&mut self) -> Option<Duration> {
         let now = Some(Instant::now()).filter(|now| *now >= self.next_check)?;
-        // See proc_loadavg(5): "0.20 0.18 0.12 3/80 11206".
-        let load = std::fs::read_to_string("/proc/loadavg").ok()?;
-        load.split([' ', '/']).nth(3)?.parse::<usize>().ok().filter(|runnable| *runnable > self.limit)?;
+        LoadAverage::from_file("/proc/loadavg").ok().filter(|load| load.cur as usize > self.limit)?;
         self.next_check = now + RUN_QUEUE_TIME / 2;
         Some(RUN_QUEUE_TIME)
     }

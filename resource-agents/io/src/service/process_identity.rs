@@ -2,6 +2,7 @@
 
 use nix::errno::Errno;
 use nix::sys::signal::{Signal, kill};
+use procfs_core::{FromRead, ProcError, ProcResult, process::Stat};
 use rustix::process::{Pid, PidfdFlags, pidfd_open};
 use std::fs;
 use std::io;
@@ -26,18 +27,14 @@ impl ProcessIdentity {
     /// cannot be read counts as alive.
     #[must_use]
     pub fn find(pid: i32) -> Option<ProcessIdentity> {
-        let stat = match read_proc(pid, "stat") {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
-            Err(error) if error.raw_os_error() == Some(Errno::ESRCH as i32) => return None,
-            stat => stat.unwrap_or_default(),
-        };
-        // See proc_pid_stat(5): the number of threads is the 20th field, and the start time the 22nd.
-        let fields = stat_fields(&stat);
-        // The state is that of the main thread, which may end before the others.
-        let is_dead =
-            matches!(fields.first(), Some(&("Z" | "X" | "x"))) && matches!(fields.get(17), Some(&("0" | "1")));
-        let started = fields.get(19).and_then(|it| it.parse().ok()).unwrap_or(UNKNOWN_START);
-        (!is_dead).then_some(ProcessIdentity { pid, started })
+        match read_stat(pid) {
+            Err(ProcError::NotFound(_)) => None,
+            Err(ProcError::Io(error, _)) if error.raw_os_error() == Some(Errno::ESRCH as i32) => None,
+            Err(_) => Some(ProcessIdentity { pid, started: UNKNOWN_START }),
+            // The state is that of the main thread, which may end before the others.
+            Ok(Stat { state: 'Z' | 'X' | 'x', num_threads: ..=1, .. }) => None,
+            Ok(stat) => Some(ProcessIdentity { pid, started: stat.starttime }),
+        }
     }
 
     /// Returns all living processes of this host.
@@ -94,7 +91,7 @@ impl ProcessIdentity {
 
     /// Returns the current parent.
     pub(super) fn parent(self) -> Option<ProcessIdentity> {
-        ProcessIdentity::find(stat_fields(&self.read("stat")).get(1)?.parse().ok()?)
+        ProcessIdentity::find(read_stat(self.pid).ok()?.ppid)
     }
 
     pub(crate) fn is_alive(self) -> bool {
@@ -126,10 +123,9 @@ pub(super) fn read_proc(pid: impl std::fmt::Display, file: &str) -> io::Result<S
     Ok(String::from_utf8_lossy(&fs::read(format!("/proc/{pid}/{file}"))?).into_owned())
 }
 
-/// Returns the fields of `/proc/PID/stat` from the third one (the state) on. The second one is the name of the program
-/// in parentheses and may contain any character.
-fn stat_fields(stat: &str) -> Vec<&str> {
-    stat.rsplit_once(')').map(|(_, rest)| rest.split_whitespace().collect()).unwrap_or_default()
+/// Returns the state of a process.
+pub(super) fn read_stat(pid: i32) -> ProcResult<Stat> {
+    Stat::from_file(format!("/proc/{pid}/stat"))
 }
 
 #[cfg(test)]

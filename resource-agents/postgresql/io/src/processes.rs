@@ -5,6 +5,7 @@ use super::settings::Settings;
 use super::{Error, Result, directory};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, geteuid};
+use procfs_core::{FromRead, process::Stat};
 use std::fs::{self, File, Metadata};
 use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
@@ -13,10 +14,6 @@ use std::time::{Duration, Instant};
 
 /// Time for processes to end after a signal that they do not delay.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(2);
-
-/// Fields for [`has_field`]: state, and controlling terminal.
-const STATE: usize = 0;
-const TERMINAL: usize = 4;
 
 /// Directory in which this process has last started a server. An operator may have renamed it since.
 pub(super) static STARTED_IN: Mutex<Option<File>> = Mutex::new(None);
@@ -40,10 +37,9 @@ fn is_main(pid: Pid) -> bool {
     segments.lines().any(|line| line.split_whitespace().nth(4) == Some(&pid.to_string()))
 }
 
-/// Returns `true` if a field of `/proc/PID/stat` has this value. The first one after the name has the number 0.
-fn has_field(pid: Pid, at: usize, value: &str) -> bool {
-    let stat = fs::read(format!("/proc/{pid}/stat")).unwrap_or_default();
-    String::from_utf8_lossy(&stat).rsplit_once(") ").is_some_and(|it| it.1.split(' ').nth(at) == Some(value))
+/// Returns `true` if a process exists, and its state passes a test.
+fn has_state(pid: Pid, test: fn(Stat) -> bool) -> bool {
+    Stat::from_file(format!("/proc/{pid}/stat")).is_ok_and(test)
 }
 
 /// Returns a test for the processes of the server. Of these, only the main one can have a terminal. So the shell and
@@ -51,7 +47,7 @@ fn has_field(pid: Pid, at: usize, value: &str) -> bool {
 fn test_for(settings: &Settings) -> impl Fn(&Pid) -> bool {
     let started = STARTED_IN.lock().ok().and_then(|it| it.as_ref()?.metadata().ok());
     let directories = Vec::from_iter(fs::metadata(&settings.data).into_iter().chain(started));
-    move |&pid| works_in(settings, pid, &directories) && (has_field(pid, TERMINAL, "0") || is_main(pid))
+    move |&pid| works_in(settings, pid, &directories) && (has_state(pid, |it| it.tty_nr == 0) || is_main(pid))
 }
 
 /// Returns all processes of the server, even if the postmaster has ended.
@@ -70,7 +66,7 @@ pub(super) fn shut_down(settings: &Settings, clean_timeout: Duration) -> Result 
         while !left.is_empty() && began.elapsed() < timeout {
             std::thread::sleep(Duration::from_millis(3));
             // A debugger can hold a killed process, which then runs no more.
-            left.retain(|pid| is_server(pid) && !(signal == Signal::SIGKILL && has_field(*pid, STATE, "t")));
+            left.retain(|pid| is_server(pid) && !(signal == Signal::SIGKILL && has_state(*pid, |it| it.state == 't')));
         }
         left.is_empty()
     };

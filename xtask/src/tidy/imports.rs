@@ -64,9 +64,10 @@ pub fn check(root: &Path, broken: &mut Vec<Broken>) -> Result<()> {
         .and_then(toml::Value::as_array)
         .map(|members| members.iter().filter_map(|m| m.as_str().map(str::to_owned)).collect())
         .unwrap_or_default();
-    let mut ours = BTreeSet::new();
+    let (mut ours, mut imports) = (BTreeMap::new(), BTreeSet::new());
     for folder in &folders {
-        ours.extend(short_name(&read_manifest(&root.join(format!("{folder}/Cargo.toml")))?));
+        let name = short_name(&read_manifest(&root.join(format!("{folder}/Cargo.toml")))?);
+        ours.extend(name.map(|name| (name, top_level(folder))));
     }
     for folder in &folders {
         let place = format!("{folder}/Cargo.toml");
@@ -78,7 +79,11 @@ pub fn check(root: &Path, broken: &mut Vec<Broken>) -> Result<()> {
         let names: Vec<&String> =
             manifest.get("dependencies").and_then(toml::Value::as_table).map_or_else(Vec::new, |t| t.keys().collect());
         for name in names {
-            if ours.contains(name) {
+            if let Some(&imported) = ours.get(name) {
+                let own = top_level(folder);
+                if own != imported && imports.insert((own, imported)) && imports.contains(&(imported, own)) {
+                    broken.push(Broken { place: place.clone(), rule: format!("{own} and {imported} import each other") });
+                }
                 if !may.contains(name) {
                     broken.push(Broken {
                         place: place.clone(),
@@ -94,6 +99,10 @@ pub fn check(root: &Path, broken: &mut Vec<Broken>) -> Result<()> {
         }
     }
     Ok(())
+}
+
+fn top_level(folder: &str) -> &str {
+    folder.split('/').next().unwrap_or(folder)
 }
 
 /// Returns the name under which other packages import this one.

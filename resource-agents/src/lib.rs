@@ -5,6 +5,7 @@ mod address;
 mod advice;
 pub mod call;
 mod command;
+mod container;
 mod executor;
 mod guard;
 mod invocation;
@@ -24,6 +25,7 @@ mod unit_properties;
 
 pub use address::{AddressLocation, Interface, is_host_address, locate_address};
 pub use advice::{Advice, AdvisedMonitor, find_pid_file};
+pub use container::{run_arguments, scratch_volumes};
 pub use executor::{Executor, ExecutorOptions, Input, MAX_ORDER_GAP, Output, SearchedServices};
 pub use guard::{GuardedUnit, UnitGuards};
 pub use invocation::{

@@ -7,14 +7,6 @@
 mod address;
 pub(crate) mod cgroup;
 mod container;
-mod container_agent;
-mod container_health;
-mod container_network;
-mod container_parts;
-mod container_scope;
-mod container_secret;
-mod container_volume;
-mod docker_wrapper;
 mod escaped;
 mod exits;
 mod guard;
@@ -33,9 +25,9 @@ mod unit_release;
 mod unit_settings;
 
 pub(crate) use container::container_name;
+pub use container::docker_wrapper::docker_wrapper;
+pub use container::volume::IMAGE_FORMAT;
 pub use container::{image_command, lacks_image, program_directories};
-pub use container_volume::IMAGE_FORMAT;
-pub use docker_wrapper::docker_wrapper;
 pub use escaped::EscapedProcesses;
 pub use exits::ExitWatcher;
 pub use guard::{has_guard, update_guards};
@@ -205,7 +197,7 @@ struct SharedState {
     /// Processes that store the output of services on a host without a journal.
     output_writers: Mutex<BTreeMap<ResourceId, ProcessIdentity>>,
     /// Health checks of the containers, as their engines have last reported them.
-    health_checks: Mutex<BTreeMap<ResourceId, container_health::HealthCheck>>,
+    health_checks: Mutex<BTreeMap<ResourceId, container::health::HealthCheck>>,
     /// Held while the network of containers is created.
     network_turn: tokio::sync::Mutex<()>,
 }

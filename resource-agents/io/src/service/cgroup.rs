@@ -1,8 +1,8 @@
 //! Keeps track of all processes of a service: with a control group or, if the daemon cannot create one, with a mark in
 //! their environment, which child processes inherit. [`EscapedProcesses`] has those that leave the group.
 
-use super::container_scope::{is_container, order_scopes, release_scopes, stop_containers};
-use super::docker_wrapper::{FILTERS, find_docker_containers};
+use super::container::docker_wrapper::{FILTERS, find_docker_containers};
+use super::container::scope::{is_container, order_scopes, release_scopes, stop_containers};
 use super::escaped::EscapedProcesses;
 use super::process_identity::{ProcessIdentity, read_proc};
 use crate::leftover::marked_processes;

@@ -1,9 +1,16 @@
 //! Containers of podman and docker, managed with their command-line programs. These may list a container as running for
 //! ever if its monitor process was killed. So its main process is checked and watched directly.
 
+mod agent;
+pub(super) mod docker_wrapper;
+pub(super) mod health;
+mod network;
+mod parts;
+pub(super) mod scope;
+mod secret;
+pub(super) mod volume;
+
 use super::cgroup::is_frozen;
-use super::container_agent::IDLE_COMMAND;
-use super::container_scope::{order_scopes, release_scopes};
 use super::process_identity::ProcessIdentity;
 use super::record::ServiceRecord;
 use super::{SharedState, Verdict, ok};
@@ -14,7 +21,9 @@ use futures_util::future::OptionFuture;
 use nix::sys::signal::Signal;
 use resource_agents::{
     Exit, Invocation, InvocationResult, Outcome, ServiceAction, ServiceTask, StartError, reason_of, redact,
+    run_arguments, scratch_volumes,
 };
+use scope::{order_scopes, release_scopes};
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fs;
@@ -101,48 +110,29 @@ impl SharedState {
             self.remove_container(task, container, 0),
             self.keep_volumes(resource, container, task.timeout / 4)
         );
-        let kept = match removal.and(kept.map_err(|why| (Outcome::Error, why))) {
+        let mut options = match removal.and(kept.map_err(|why| (Outcome::Error, why))) {
             Ok(options) => options,
             Err(verdict) => return verdict,
         };
-        let words = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect::<Vec<String>>();
-        let mut args = words(&["run", "--detach", "--pull=never", "--restart=no", "--name", &name]);
-        args.extend(logs_to_journal(container).then(|| "--log-driver=journald".to_owned()));
-        args.extend(container.published_ports().map(|port| format!("--publish={port}")));
-        let mounts = container
-            .mounts
-            .iter()
-            .filter(|it| Mount::parse(it).source.is_some() && Mount::parse(it).secret().is_none());
-        args.extend(mounts.map(|mount| format!("--volume={mount}")));
-        args.extend(self.scratch_volumes(resource, container).map(|(name, path)| format!("--volume={name}:{path}")));
-        args.extend(kept);
         let owned = container.clone();
         if let Err(why) = Self::run_blocking(move || check_sources(&owned)).await {
             return (Outcome::Error, why);
         }
         match self.prepare_network(container, task.timeout).await {
-            Ok(options) => args.extend(options),
+            Ok(network) => options.extend(network),
             Err(verdict) => return verdict,
         }
         if container.agent.is_some() {
             match self.prepare_agent(resource) {
-                Ok(mounts) => args.extend(mounts),
+                Ok(mounts) => options.extend(mounts),
                 Err(error) => return (Outcome::Error, format!("cannot write the files for the agent: {error}")),
             }
         }
-        let engine_env = match self.pass_variables(resource, container, &mut args, task.timeout / 4).await {
+        let engine_env = match self.pass_variables(resource, container, &mut options, task.timeout / 4).await {
             Ok(env) => env,
             Err(why) => return (Outcome::Error, why),
         };
-        args.push(format!("--env=PACELINE_RESOURCE={resource}"));
-        args.push("--env=PACELINE_NODE".to_owned());
-        args.extend(container.options.iter().cloned());
-        args.push(container.image.clone());
-        args.extend(container.args.iter().cloned());
-        let is_idle = container.agent.is_some() && container.args.is_empty();
-        if let Some(run) = container.run.as_deref().or(is_idle.then_some(IDLE_COMMAND)) {
-            args.extend(words(&["/bin/sh", "-c", run]));
-        }
+        let args = run_arguments(resource, &name, container, logs_to_journal(container), options);
         // Without a record, the container counts as stopped even if its engine fails.
         if let Err(error) = self.notes.write(resource, &ServiceRecord { main: None, group: None }) {
             return (Outcome::Error, format!("cannot record that {resource} is running: {error}"));
@@ -327,13 +317,14 @@ impl SharedState {
         if container.engine == Engine::Podman {
             args.push(format!("--time={grace}"));
         }
-        args.push(self.container_name(&task.resource));
+        let name = self.container_name(&task.resource);
+        args.push(name.clone());
         let mut tries = MAX_REMOVALS;
         loop {
             let finished = self.run_engine(container, &BTreeMap::new(), args.clone(), task.timeout * 3 / 4).await;
             if finished.exit == Exit::Code(0) || is_absent(&finished) {
-                kill_monitors(&self.container_name(&task.resource));
-                let scratch = Vec::from_iter(self.scratch_volumes(&task.resource, container).map(|(name, _)| name));
+                kill_monitors(&name);
+                let scratch = Vec::from_iter(scratch_volumes(&name, container).map(|(name, _)| name));
                 if !scratch.is_empty() {
                     let args = ["volume", "rm", "--force"].map(str::to_owned).into_iter().chain(scratch).collect();
                     // If this fails, the next start tries again.
@@ -397,7 +388,9 @@ fn check_sources(container: &Container) -> Result<(), String> {
     let mount_points = |table: &str| {
         let text = fs::read_to_string(table).unwrap_or_default();
         let lines = text.lines().filter(|it| !it.trim_start().starts_with('#'));
-        Vec::from_iter(lines.filter_map(|it| it.split_whitespace().nth(1)).map(PathBuf::from))
+        Vec::from_iter(
+            lines.filter_map(|it| it.split_whitespace().nth(1)).map(|it| PathBuf::from(it.replace("\\040", " "))),
+        )
     };
     let (expected, mounted) = (mount_points("/etc/fstab"), mount_points("/proc/self/mounts"));
     for path in container.mounts.iter().filter_map(|it| Mount::parse(it).source).filter(|it| it.starts_with('/')) {

@@ -4,7 +4,7 @@
 //! it. They are not moved back: a container would lose its limits, and logind would end the user's shared memory.
 
 use super::cgroup::{directory_of, group_pids, own_directory};
-use super::container_scope::{is_container, is_of_user};
+use super::container::scope::{is_container, is_of_user};
 use super::process_identity::ProcessIdentity;
 use config::ResourceId;
 use std::collections::BTreeSet;

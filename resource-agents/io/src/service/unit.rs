@@ -4,7 +4,7 @@
 //! reply although it was executed. Such errors say nothing about a unit: the daemon connects again and repeats the
 //! action until the task times out.
 
-use super::container_scope::{find_containers, order_scopes, release_scopes, stop_containers};
+use super::container::scope::{find_containers, order_scopes, release_scopes, stop_containers};
 use super::unit_name::{real_unit_name, stored_aliases};
 use super::unit_release::hold_path;
 use super::unit_settings::{SettingsChange, settings_path, write_settings};

@@ -2,9 +2,9 @@
 //! use a variable itself, such as another `PATH`. So secrets are passed in files in memory. Both engines also store the
 //! variables of a container on their disks. podman therefore gets only the names of secrets that it looks up there.
 
-use super::SharedState;
 use crate::program::quote;
 use crate::secret::Secrets;
+use crate::service::SharedState;
 use config::{
     Container, Engine, Mount, ResourceId, SecretSource, is_private, is_secret, is_secret_file, secrets_in_line,
 };
@@ -24,7 +24,7 @@ impl SharedState {
 
     /// Writes the files, and adds the options of the engine to `args`. Returns the variables that the engine needs in
     /// its own environment: for Docker, a file of variables cannot have values of several lines, such as a private key.
-    pub(super) async fn pass_variables(
+    pub(in crate::service) async fn pass_variables(
         &self,
         id: &ResourceId,
         container: &Container,
@@ -98,7 +98,12 @@ impl SharedState {
 
     /// Deletes the specification that podman has written for the runtime, because it has the values of secrets. Only
     /// the start reads it.
-    pub(super) async fn delete_specification(&self, id: &ResourceId, container: &Container, limit: Duration) {
+    pub(in crate::service) async fn delete_specification(
+        &self,
+        id: &ResourceId,
+        container: &Container,
+        limit: Duration,
+    ) {
         let words =
             ["container", "inspect", "--format={{.OCIConfigPath}}", &self.container_name(id)].map(str::to_owned);
         let path = self.run_engine(container, &BTreeMap::new(), words.to_vec(), limit).await.stdout;
@@ -107,7 +112,7 @@ impl SharedState {
         }
     }
 
-    pub(super) fn delete_secret_files(&self, id: &ResourceId) {
+    pub(in crate::service) fn delete_secret_files(&self, id: &ResourceId) {
         if let Err(error) = fs::remove_dir_all(self.secret_directory(id))
             && error.kind() != io::ErrorKind::NotFound
         {

@@ -4,8 +4,8 @@
 //! score to a file in the container, and this node passes on the number after each call. The container cannot write to
 //! any file of the node.
 
-use super::{SharedState, Verdict};
 use crate::process::run;
+use crate::service::{SharedState, Verdict};
 use config::{Container, ResourceId};
 use resource_agents::{Exit, Invocation, LeftoverPolicy, Outcome, ServiceTask, describe_output, redact};
 use std::fs;
@@ -17,13 +17,9 @@ const SCORE_TOOL: &str = include_str!("promotion-score.sh");
 /// Script that runs its arguments, and then prints only the promotion score.
 const CALL: &str = r#""$@" >/dev/null; code=$?; read -r score 2>/dev/null <"/dev/shm/score-$OCF_RESOURCE_INSTANCE"; echo "$score"; exit $code"#;
 
-/// Command of a container that has none of its own. The shell collects the processes that agents leave behind, and
-/// ends with the first signal.
-pub(super) const IDLE_COMMAND: &str = "trap 'exit 0' TERM INT; while :; do sleep 86400 & wait $!; done";
-
 impl SharedState {
     /// Writes the script for a new container, and returns the options that mount it.
-    pub(super) fn prepare_agent(&self, resource: &ResourceId) -> io::Result<[String; 2]> {
+    pub(in crate::service) fn prepare_agent(&self, resource: &ResourceId) -> io::Result<[String; 2]> {
         let directory = self.options.directory.with_file_name("container-agents");
         let tool = directory.join(self.container_name(resource));
         fs::create_dir_all(&directory)?;
@@ -35,7 +31,12 @@ impl SharedState {
     }
 
     /// Calls the agent inside the running container.
-    pub(super) async fn call_agent(&self, task: &ServiceTask, container: &Container, agent: &Invocation) -> Verdict {
+    pub(in crate::service) async fn call_agent(
+        &self,
+        task: &ServiceTask,
+        container: &Container,
+        agent: &Invocation,
+    ) -> Verdict {
         // The values are in the engine's environment, because all users can read its command line.
         let mut args = vec!["exec".to_owned()];
         args.extend(agent.env.keys().map(|name| format!("--env={name}")));
@@ -61,7 +62,7 @@ impl SharedState {
     }
 
     /// Deletes the promotion score of a service.
-    pub(super) async fn withdraw_score(&self, task: &ServiceTask, agent: &Invocation) {
+    pub(in crate::service) async fn withdraw_score(&self, task: &ServiceTask, agent: &Invocation) {
         self.run_score_tool(task, agent, "-D").await;
     }
 

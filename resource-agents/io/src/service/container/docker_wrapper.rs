@@ -1,13 +1,13 @@
 //! Finds the containers that agents, commands and programs start with docker. These are descendants of docker's
 //! daemon, so a script named `docker`, first in their `PATH`, writes a filter for `docker ps` to a file.
 
-use super::container_scope::{call_engine, is_container};
-use super::process_identity::ProcessIdentity;
+use super::scope::{call_engine, is_container};
+use crate::service::process_identity::ProcessIdentity;
 use std::path::Path;
 use std::time::Duration;
 
 /// Environment variable with the path of the file.
-pub(super) const FILTERS: &str = "PACELINE_DOCKER_FILTERS";
+pub(in crate::service) const FILTERS: &str = "PACELINE_DOCKER_FILTERS";
 
 /// Timeout of a request. It must be short, because the result of an operation waits for it.
 const TIMEOUT: Duration = Duration::from_secs(3);
@@ -32,7 +32,7 @@ pub fn docker_wrapper(real: &Path) -> String {
 }
 
 /// Returns the main processes of the running containers that match a filter in this file.
-pub(super) async fn find_docker_containers(filters: &Path) -> Vec<ProcessIdentity> {
+pub(in crate::service) async fn find_docker_containers(filters: &Path) -> Vec<ProcessIdentity> {
     let Ok(filters) = std::fs::read_to_string(filters) else { return Vec::new() };
     let mut ids = String::new();
     for filter in filters.lines() {

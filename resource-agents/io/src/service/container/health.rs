@@ -3,11 +3,11 @@
 //! The cluster runs the command of that health check itself. Docker would report the first result only after the
 //! interval, and podman has none without systemd.
 
-use super::process_identity::ProcessIdentity;
-use super::program::check_verdict;
-use super::{SharedState, Verdict, ok, program_directories};
 use crate::process::{lock, run};
 use crate::program::resolve_own_program;
+use crate::service::process_identity::ProcessIdentity;
+use crate::service::program::check_verdict;
+use crate::service::{SharedState, Verdict, ok, program_directories};
 use config::{Container, ResourceId};
 use nix::unistd::Uid;
 use resource_agents::{Invocation, Outcome, ServiceTask};
@@ -21,7 +21,7 @@ const DEFAULT_RETRIES: u32 = 3;
 /// Health check of a container, in the format of the engines.
 #[derive(Clone, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
-pub(super) struct HealthCheck {
+pub(in crate::service) struct HealthCheck {
     /// `CMD` and a program with its arguments, `CMD-SHELL` and a command line, or `NONE`.
     test: Vec<String>,
     retries: u32,
@@ -33,7 +33,11 @@ pub(super) struct HealthCheck {
 }
 
 impl SharedState {
-    pub(super) async fn check_container(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
+    pub(in crate::service) async fn check_container(
+        self: &Arc<SharedState>,
+        task: &ServiceTask,
+        container: &Container,
+    ) -> Verdict {
         let main = match self.find_main(task, container).await {
             Ok(main) => main,
             Err(verdict) => return verdict,
@@ -50,7 +54,12 @@ impl SharedState {
     }
 
     /// Remembers the health check that the engine has reported for a container, as JSON.
-    pub(super) fn record_health_check(&self, resource: &ResourceId, main: Option<ProcessIdentity>, json: &str) {
+    pub(in crate::service) fn record_health_check(
+        &self,
+        resource: &ResourceId,
+        main: Option<ProcessIdentity>,
+        json: &str,
+    ) {
         let check = HealthCheck { main, ..serde_json::from_str(json).unwrap_or_default() };
         lock(&self.health_checks).insert(resource.clone(), check);
     }

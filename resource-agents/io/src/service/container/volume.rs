@@ -1,7 +1,7 @@
 //! Volumes that the cluster names for a container. The engine would create anonymous ones, which no later start uses.
 
-use super::SharedState;
-use config::{Container, Mount, ResourceId};
+use crate::service::SharedState;
+use config::{Container, ResourceId};
 use std::collections::BTreeMap;
 use std::fs;
 use std::time::Duration;
@@ -11,23 +11,9 @@ use std::time::Duration;
 pub const IMAGE_FORMAT: &str = "--format={{.ID}}{{range $path, $_ := .Config.Volumes}}\n{{$path}}{{end}}";
 
 impl SharedState {
-    /// Returns the name and the path of each volume whose data is disposable. They have names, so that no other volume
-    /// is deleted with them: an anonymous one may have the only copy of something.
-    pub(super) fn scratch_volumes<'c>(
-        &self,
-        id: &ResourceId,
-        container: &'c Container,
-    ) -> impl Iterator<Item = (String, &'c str)> {
-        let (name, mounts) = (self.container_name(id), container.mounts.iter().map(|it| Mount::parse(it)));
-        mounts
-            .filter(|it| it.source.is_none())
-            .zip(1..)
-            .map(move |(it, number)| (format!("{name}.scratch-{number}"), it.target))
-    }
-
     /// Returns options that keep the data of each `VOLUME` without a mount on this node. `apply` refuses such a file,
     /// but an image can change later. Fails if the volume would hide data that the container has had in that place.
-    pub(super) async fn keep_volumes(
+    pub(in crate::service) async fn keep_volumes(
         &self,
         id: &ResourceId,
         container: &Container,

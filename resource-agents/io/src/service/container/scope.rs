@@ -3,10 +3,10 @@
 //! Engines put a container and its monitor process into scopes, which systemd stops at once. A drop-in for these would
 //! need a reload of all units. So a transient unit stands between the scopes and the daemon, and ends with them.
 
-use super::process_identity::ProcessIdentity;
-use super::program_directories;
-use super::unit::OWN_UNIT;
 use crate::process::{RunnerOptions, run};
+use crate::service::process_identity::ProcessIdentity;
+use crate::service::program_directories;
+use crate::service::unit::OWN_UNIT;
 use nix::sys::signal::Signal;
 use resource_agents::{Exit, Invocation};
 use std::collections::BTreeSet;
@@ -18,18 +18,18 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 const KILL_WAIT: Duration = Duration::from_secs(3);
 
 /// Returns the main processes of the containers whose monitor process is one of these.
-pub(super) fn find_containers(own: &BTreeSet<i32>) -> Vec<ProcessIdentity> {
+pub(in crate::service) fn find_containers(own: &BTreeSet<i32>) -> Vec<ProcessIdentity> {
     let children = own.iter().flat_map(|pid| ProcessIdentity::children_of(*pid));
     children.filter(|it| !own.contains(&it.pid) && is_container(*it)).collect()
 }
 
 /// Returns `true` if a process is in the control group of a container.
-pub(super) fn is_container(process: ProcessIdentity) -> bool {
+pub(in crate::service) fn is_container(process: ProcessIdentity) -> bool {
     identify(&process.read("cgroup")).is_some()
 }
 
 /// Returns `true` for control groups below the service manager of a user, who can give them any name.
-pub(super) fn is_of_user(groups: &str) -> bool {
+pub(in crate::service) fn is_of_user(groups: &str) -> bool {
     groups.contains("/user@")
 }
 
@@ -47,7 +47,7 @@ fn identify(groups: &str) -> Option<(&'static str, &str)> {
 }
 
 /// Runs podman or docker, and returns its output if it succeeds.
-pub(super) async fn call_engine(engine: &str, args: &[&str], timeout: Duration) -> Option<String> {
+pub(in crate::service) async fn call_engine(engine: &str, args: &[&str], timeout: Duration) -> Option<String> {
     let args = args.iter().map(|it| (*it).to_owned()).collect();
     let call = Invocation { search: program_directories(), ..Invocation::new(engine, args, timeout) };
     let finished = Box::pin(run(call, &RunnerOptions::default())).await;
@@ -56,7 +56,7 @@ pub(super) async fn call_engine(engine: &str, args: &[&str], timeout: Duration) 
 
 /// Stops containers through their engine, which would restart those with a restart policy after a signal. They are
 /// killed after `time_limit`.
-pub(super) async fn stop_containers(containers: &[ProcessIdentity], time_limit: Duration) {
+pub(in crate::service) async fn stop_containers(containers: &[ProcessIdentity], time_limit: Duration) {
     let stop = async |process: ProcessIdentity| {
         let (groups, seconds) = (process.read("cgroup"), time_limit.as_secs().to_string());
         // `podman exec` puts a process into a container that may belong to another resource.
@@ -89,7 +89,7 @@ async fn kill_containers(containers: &[ProcessIdentity]) {
 }
 
 /// Orders the scopes of the container or session with this main process, in the background.
-pub(super) fn order_scopes(main: ProcessIdentity) {
+pub(in crate::service) fn order_scopes(main: ProcessIdentity) {
     let is_ordered = std::path::Path::new(&format!("/run/systemd/transient/{}.service", unit_name(main))).exists();
     let Some(scope) = find_scope(main).filter(|_| !is_ordered) else { return };
     let monitor = main.parent().and_then(find_scope).unwrap_or_default();
@@ -112,7 +112,7 @@ pub(super) fn order_scopes(main: ProcessIdentity) {
 
 /// Removes the order when the container has ended. Otherwise runc, which stops the empty scope, would wait for the
 /// end of this daemon.
-pub(super) fn release_scopes(main: ProcessIdentity) {
+pub(in crate::service) fn release_scopes(main: ProcessIdentity) {
     let args = vec!["stop".to_owned(), "--job-mode=ignore-dependencies".to_owned(), unit_name(main)];
     let call = Invocation { search: program_directories(), ..Invocation::new("systemctl", args, TIMEOUT) };
     tokio::spawn(async move {

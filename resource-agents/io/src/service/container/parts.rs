@@ -1,13 +1,17 @@
 //! A container with its optional parts, as one service: the address starts first, and the agent inside last.
 
-use super::{SharedState, Verdict, ok};
+use crate::service::{SharedState, Verdict, ok};
 use config::Container;
 use resource_agents::{Outcome, ServiceAction, ServiceTask};
 use std::sync::Arc;
 use tokio::time::Instant;
 
 impl SharedState {
-    pub(super) async fn start_parts(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
+    pub(in crate::service) async fn start_parts(
+        self: &Arc<SharedState>,
+        task: &ServiceTask,
+        container: &Container,
+    ) -> Verdict {
         let began = Instant::now();
         let rest = || ServiceTask { timeout: task.timeout.saturating_sub(began.elapsed()), ..task.clone() };
         let mut verdict = self.change_address(ServiceAction::Start, task, container).await;
@@ -20,7 +24,11 @@ impl SharedState {
         if verdict.0 == Outcome::Ok { self.start_until_ready(&rest()).await } else { verdict }
     }
 
-    pub(super) async fn stop_parts(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
+    pub(in crate::service) async fn stop_parts(
+        self: &Arc<SharedState>,
+        task: &ServiceTask,
+        container: &Container,
+    ) -> Verdict {
         let mut task = task.clone();
         if let Some(agent) = task.agent.take() {
             task.timeout /= 2;
@@ -35,7 +43,11 @@ impl SharedState {
     }
 
     /// Checks all parts. If only some of them run, this is a failure, so that a stop ends them.
-    pub(super) async fn check_parts(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
+    pub(in crate::service) async fn check_parts(
+        self: &Arc<SharedState>,
+        task: &ServiceTask,
+        container: &Container,
+    ) -> Verdict {
         let verdict = self.check_container(task, container).await;
         let is_stopped = matches!(verdict.0, Outcome::NotRunning | Outcome::NotInstalled);
         let mut unreachable = None;

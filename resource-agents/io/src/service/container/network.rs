@@ -1,7 +1,7 @@
 //! Network of the containers of a group. Each node has its own, which the first start creates. The engine resolves the
 //! names in it.
 
-use super::{SharedState, Verdict};
+use crate::service::{SharedState, Verdict};
 use config::Container;
 use resource_agents::Exit;
 use std::collections::BTreeMap;
@@ -9,7 +9,11 @@ use std::time::Duration;
 
 impl SharedState {
     /// Creates the network of a container if it is missing, and returns the options of the engine that join it.
-    pub(super) async fn prepare_network(&self, container: &Container, limit: Duration) -> Result<Vec<String>, Verdict> {
+    pub(in crate::service) async fn prepare_network(
+        &self,
+        container: &Container,
+        limit: Duration,
+    ) -> Result<Vec<String>, Verdict> {
         let Some(group) = &container.network else { return Ok(Vec::new()) };
         let (name, env) = (format!("{}{group}", self.options.prefix), BTreeMap::new());
         let call =

@@ -4,6 +4,7 @@ use conformance::properties::{self, FollowUp, PropertyReport};
 use conformance::random;
 use scheduler::situation::Situation;
 use std::ops::Range;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 /// Number of clusters in each test run, and at night.
@@ -38,10 +39,11 @@ fn every_answer_keeps_the_rules() {
 }
 
 fn situation(seed: u64) -> Situation {
-    Situation {
-        now_ms: random::NOW * 1000,
-        ..import::read(&random::cib(seed)).expect("the generator's CIBs are valid")
-    }
+    read(&random::cib(seed))
+}
+
+fn read(cib: &str) -> Situation {
+    Situation { now_ms: random::NOW * 1000, ..import::read(cib).expect("the generator's CIBs are valid") }
 }
 
 fn check(share: u64) -> Vec<PropertyReport> {
@@ -73,8 +75,8 @@ const FURTHER_CLUSTERS: Range<u64> = 1_000_000..1_000_100;
 /// Number of new clusters at night.
 const NEW_CLUSTERS: u64 = 30_000;
 
-/// Limit for the share of new clusters that violate any rule, in percent. The measured share is below 0.2.
-const MAX_VIOLATING: usize = 4;
+/// Limit for the share of new clusters that violate any rule, per thousand. The measured share is below 2.
+const MAX_VIOLATING: usize = 3;
 
 /// Checks the actions that remain after the audit. They must be safe for every cluster.
 #[test]
@@ -87,7 +89,7 @@ fn new_clusters_are_safe() {
         wrong.first().inspect(|line| println!("seed {seed}: {line}")).is_some()
     });
     let violating = violating.count();
-    assert!(violating * 100 <= seeds.count() * MAX_VIOLATING, "{violating} clusters violate a rule");
+    assert!(violating * 1000 <= seeds.count() * MAX_VIOLATING, "{violating} clusters violate a rule");
 }
 
 #[test]
@@ -96,65 +98,24 @@ fn equal_seeds_give_equal_clusters() {
     assert_ne!(random::cib(7), random::cib(8));
 }
 
-#[test]
-fn no_instance_starts_in_the_place_of_a_failed_one_whose_stop_is_blocked() {
-    assert_eq!(properties::check_audited_plan(&situation(882_507_009_708)), [""; 0]);
+/// Returns the clusters in a directory below `faults`. Each has once shown the fault that its name describes.
+fn past_faults(directory: &str) -> Vec<(PathBuf, Situation)> {
+    let files = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("faults").join(directory));
+    let paths = files.expect("the directory exists").map(|file| file.expect("it is readable").path());
+    paths.map(|path| (path.clone(), read(&std::fs::read_to_string(path).expect("it is readable")))).collect()
 }
 
 #[test]
-fn no_instance_starts_before_a_failure_that_maintenance_mode_has_deferred_is_handled() {
-    assert_eq!(properties::check_audited_plan(&situation(512_584_905_684)), [""; 0]);
+fn clusters_that_showed_an_unsafe_plan_are_safe() {
+    for (path, situation) in past_faults("audit") {
+        assert_eq!(properties::check_audited_plan(&situation), [""; 0], "{}", path.display());
+    }
 }
 
 #[test]
 fn clusters_that_showed_a_fault_keep_the_rules() {
-    for (seed, fault) in [
-        (920_010_045, "ignored failures move an anonymous instance endlessly"),
-        (731_000_012_869, "ignored failures ban the node after their monitor is cancelled"),
-        (731_000_000_899, "the colocation of a later member keeps the first member of a group stopped"),
-        (731_000_008_080, "an instance starts against a colocation of the unpromoted role"),
-        (731_000_008_921, "a member after an unmanaged one ignores the colocation of its clone"),
-        (731_000_013_179, "an optional anti-colocation rules out the only node with enough capacity"),
-        (731_000_021_272, "the source of a failed migration counts as healthy"),
-        (731_000_017_131, "a group with a blocked member keeps the instances on other nodes from stopping"),
-        (731_000_029_716, "a member restarts although an unmanaged one runs after it"),
-        (842_000_018_719, "with `block`, half of a migration leads to a monitor on a third node"),
-        (842_000_018_746, "with `block`, half of a migration stays on a node in standby"),
-        (842_000_025_704, "a member of a running instance starts against an asymmetric order"),
-        (842_000_029_603, "a group with a migrating member loses a serializing order"),
-        (953_000_006_067, "the influence of a dependent counts as a mandatory location"),
-        (953_000_010_206, "without quorum, an instance on an unclean node is replaced"),
-        (953_000_010_327, "a failure that ends with its monitor blocks a stop"),
-        (953_000_012_122, "a blocked restart delays the start of a dependent"),
-        (953_000_018_347, "the blocked restart of a promoted instance delays the start of a dependent"),
-        (953_000_015_171, "the check of idle clusters proposes to break a mandatory location"),
-        (953_000_017_902, "an unordered group with a blocked member keeps the instances on other nodes"),
-        (953_000_023_690, "the failure of a managed member counts for an unmanaged one"),
-        (953_000_024_775, "a resource starts against an anti-colocation with one whose stop is blocked"),
-        (964_000_004_543, "a block that ends with its monitor delays a promotion"),
-        (964_000_010_268, "the target of a failed `migrate_to` counts as healthy"),
-        (964_000_018_851, "a cloned group with an unmanaged member loses a serializing order"),
-        (964_000_023_562, "a block that ends with its monitor delays a stop"),
-        (964_000_025_635, "the order of assignment depends on the numbers of anonymous instances"),
-        (964_000_028_098, "a group with a failed unmanaged member keeps the instances on other nodes"),
-        (731_229_005_120, "a surplus instance starts if removed resources are not stopped"),
-        (731_229_010_170, "without quorum, an instance is promoted next to one on an unclean node"),
-        (731_229_011_839, "a dependent follows a blocked resource to the target of its failed migration"),
-        (731_229_013_731, "a resource that cannot start keeps another one from its only node"),
-        (731_294_000_495, "a second copy on a node that cannot be fenced is not reported"),
-        (731_294_007_263, "a resource migrates there and back to avoid a restart"),
-        (731_294_009_709, "a cloned group with a blocked member gets a second node"),
-        (731_294_011_873, "a failed unmanaged member blocks a stop only while another member stops"),
-        (731_294_012_866, "a plan that avoids endless restarts omits a blocked stop"),
-        (731_294_017_970, "a member after a blocked one starts on a banned node"),
-        (731_294_019_556, "an order does not apply to the copy that `stop_unexpected` keeps"),
-        (744_000_005_407, "a member starts although a surplus instance with this member cannot stop"),
-        (744_000_019_189, "a resource migrates there and back while a stop is due on its former node"),
-        (755_000_018_900, "an instance starts on a node that it then leaves"),
-        (755_000_024_843, "a member takes the capacity of a resource that it needs"),
-        (755_000_029_525, "the blocked restart of a group delays the start of a member"),
-    ] {
-        let found = properties::check_situation(&situation(seed), 0);
-        assert_eq!([found.wrong, found.doubts].concat(), [""; 0], "{fault}");
+    for (path, situation) in past_faults("rules") {
+        let found = properties::check_situation(&situation, 0);
+        assert_eq!([found.wrong, found.doubts].concat(), [""; 0], "{}", path.display());
     }
 }

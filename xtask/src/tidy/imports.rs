@@ -82,7 +82,8 @@ pub fn check(root: &Path, broken: &mut Vec<Broken>) -> Result<()> {
             if let Some(&imported) = ours.get(name) {
                 let own = top_level(folder);
                 if own != imported && imports.insert((own, imported)) && imports.contains(&(imported, own)) {
-                    broken.push(Broken { place: place.clone(), rule: format!("{own} and {imported} import each other") });
+                    broken
+                        .push(Broken { place: place.clone(), rule: format!("{own} and {imported} import each other") });
                 }
                 if !may.contains(name) {
                     broken.push(Broken {

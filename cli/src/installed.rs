@@ -220,7 +220,7 @@ fn new_warning(text: &str, span: Range<usize>, message: String, hint: &str) -> P
 
 /// Returns the installed agents, by class.
 pub(crate) fn installed_agents() -> Result<BTreeMap<&'static str, Vec<String>>, scan::ScanError> {
-    let mut ocf = Vec::from(config::OWN_AGENTS.map(str::to_owned));
+    let mut ocf = Vec::from_iter(config::BUILT_IN.iter().map(|kind| kind.name.to_owned()));
     ocf.extend(scan::ocf_agents(&ocf_root())?.iter().map(ToString::to_string));
     let others = scan::fence_agents(&fence_directories())?.into_iter();
     let fence = fencing::agent::BUILTIN_AGENTS.map(str::to_owned).into_iter().chain(others).collect();

@@ -16,6 +16,12 @@ use screens::render::status::{StatusSection, format_status};
 use screens::render::time::Clock;
 use std::process::ExitCode;
 
+/// Function that runs an OCF action, and returns its exit status.
+type Agent = fn(&str) -> u8;
+
+/// Agent of each [built-in kind](config::BUILT_IN) of service.
+const BUILT_IN_AGENTS: &[(&str, Agent)] = &[(postgresql_io::AGENT, postgresql_io::run)];
+
 fn main() -> ExitCode {
     client::set_panic_hook();
     let mut words = std::env::args_os();
@@ -37,9 +43,9 @@ fn main() -> ExitCode {
     }
     if let [command, name, action] = &words[..]
         && command == resource_agents::ocf::OWN_COMMAND
-        && name == postgresql_io::AGENT
+        && let Some((_, run)) = BUILT_IN_AGENTS.iter().find(|(kind, _)| name == kind)
     {
-        return ExitCode::from(postgresql_io::run(&action.to_string_lossy()));
+        return ExitCode::from(run(&action.to_string_lossy()));
     }
     // DRBD calls `paceline drbd HANDLER`. The exit statuses of other commands have another meaning for it.
     if let [command, name] = &words[..]

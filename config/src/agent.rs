@@ -10,18 +10,6 @@ use std::time::Duration;
 /// at once; the monitor finds the others.
 const MONITOR_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Provider of the OCF agents that are part of the program `paceline`. Cluster files name them without it.
-pub const OWN_PROVIDER: &str = "paceline";
-
-/// Names of these agents.
-pub const OWN_AGENTS: [&str; 1] = ["postgresql"];
-
-/// Returns `true` if an OCF agent is part of the program `paceline`.
-#[must_use]
-pub fn is_own_agent(provider: &str, kind: &str) -> bool {
-    provider == OWN_PROVIDER && OWN_AGENTS.contains(&kind)
-}
-
 /// The agent of a resource, or the definition of a service that needs no agent.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum AgentRef {
@@ -299,7 +287,7 @@ impl AgentRef {
 impl fmt::Display for AgentRef {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            AgentRef::Ocf { provider, kind } if is_own_agent(provider, kind) => f.write_str(kind),
+            AgentRef::Ocf { kind, .. } if self.built_in().is_some() => f.write_str(kind),
             AgentRef::Ocf { provider, kind } => write!(f, "ocf:{provider}:{kind}"),
             AgentRef::Fencing(name) => write!(f, "fence:{name}"),
             _ if self.is_inline() => f.write_str(self.class()),

@@ -9,6 +9,7 @@ mod agent;
 mod alert;
 mod allowed_nodes;
 mod arbiter;
+mod built_in;
 mod change;
 mod check;
 mod check_url;
@@ -61,12 +62,10 @@ pub mod written;
 
 pub use access::{Access, AccessRole, Principal};
 pub use address::{Address, AddressError};
-pub use agent::{
-    AgentRef, CommandLines, Container, Engine, OWN_AGENTS, OWN_PROVIDER, Program, Service, ServiceAddress,
-    UNHEALTHY_EXIT_CODE, is_own_agent,
-};
+pub use agent::{AgentRef, CommandLines, Container, Engine, Program, Service, ServiceAddress, UNHEALTHY_EXIT_CODE};
 pub use alert::{Alert, AlertKind, AlertProgram, WEBHOOK_COMMAND};
 pub use arbiter::{Algorithm, Arbiter, format_fingerprint, parse_fingerprint};
+pub use built_in::{BUILT_IN, BuiltIn, OWN_PROVIDER, RiskText, Shape, WITHOUT_STANDBY};
 pub use change::{describe_rename, diff, overwritten_changes, without_values};
 pub use check::moved_address;
 pub use check_url::CheckUrl;

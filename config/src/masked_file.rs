@@ -9,7 +9,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 /// Agents of paceline. Their only private parameters are passwords, and the checks of a file need the others.
-const OWN_AGENTS: [&str; 6] = ["address", "postgresql", "ipmi", "redfish", "sbd", "watchdog"];
+const OWN_AGENTS: [&str; 5] = ["address", "ipmi", "redfish", "sbd", "watchdog"];
 
 /// Reader of a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -106,7 +106,8 @@ fn secrets_in_file(text: &str, reader: Reader) -> Secrets {
 /// Collects the secrets of the table at `path`.
 fn find_in_table(text: &str, path: &[&str], table: &DeTable<'_>, reader: Reader, secrets: &mut Secrets) {
     let text_of = |key| table.get(key).and_then(|it| it.get_ref().as_str());
-    let is_own = path.len() == 2 && text_of("agent").is_some_and(|it| OWN_AGENTS.contains(&it));
+    let is_own = path.len() == 2
+        && text_of("agent").is_some_and(|it| OWN_AGENTS.contains(&it) || crate::BuiltIn::named(it).is_some());
     for (key, value) in table {
         let key = match key.get_ref().as_ref() {
             "values" if text_of("of") == Some("params") => "params",

@@ -148,7 +148,13 @@ pub fn cluster_options() -> impl Iterator<Item = (&'static str, &'static str)> +
 impl Section {
     /// Returns all options of the table.
     pub(crate) fn all(&self) -> impl Iterator<Item = &'static Opt> {
-        self.options.iter().chain(self.shared)
+        self.own().chain(self.shared)
+    }
+
+    /// Returns the options that the table does not share. Those of a resource include the options of built-in kinds.
+    pub(crate) fn own(&self) -> impl Iterator<Item = &'static Opt> {
+        let kinds = if std::ptr::eq(self, &RESOURCE) { crate::BUILT_IN } else { &[] };
+        self.options.iter().chain(kinds.iter().flat_map(|kind| kind.options))
     }
 
     /// Returns `true` if the table contains only other tables.

@@ -49,6 +49,9 @@ pub struct DroppedOrder {
 impl Configuration {
     /// Returns loops among the ordering constraints whose index `counts` accepts, at most 50.
     pub fn order_loops(&self, counts: impl Fn(usize) -> bool) -> Vec<OrderLoop> {
+        if self.constraints.orders.is_empty() {
+            return Vec::new();
+        }
         let graph = OrderGraph::build(self, counts);
         let mut rules: Vec<((usize, usize), usize)> = graph.rules.iter().map(|(edge, rule)| (*edge, *rule)).collect();
         // Prefer the loop of the starts, which is easier to understand.

@@ -7,10 +7,10 @@
 mod access;
 mod agent;
 mod alert;
+mod built_in;
 mod clone_constraint;
 mod constraint;
 mod container;
-mod database;
 mod device;
 mod fields;
 mod implied_bans;
@@ -22,6 +22,7 @@ mod names;
 mod node;
 mod parameter;
 mod password;
+mod replicas;
 mod resource;
 mod setting;
 mod syntax;
@@ -39,14 +40,14 @@ use crate::problem::Problem;
 use crate::property::Properties;
 use crate::report::Report;
 use crate::stored::{Leftovers, OldChoice};
-use fields::Fields;
 use std::collections::BTreeMap;
 use toml::de::DeTable;
 use value::Located;
 
 pub use clone_constraint::replace_parts;
+pub(crate) use fields::Fields;
+pub use replicas::replicated;
 pub(crate) use value::join_choices;
-pub use written::replicas::replicated;
 
 /// Maximum size of a cluster file, in bytes.
 pub const MAX_FILE: usize = 1 << 20;
@@ -86,7 +87,7 @@ fn parse_and_check(text: &str, is_stored: bool) -> ParsedFile {
     let mended = errors.first().map(|_| syntax::remove_invalid(text, &mut report));
     let mut root = mended.as_ref().map_or(root, |it| DeTable::parse_recoverable(it).0);
     password::report_written(root.get_ref(), &mut report);
-    database::expand(root.get_mut(), &mut report);
+    built_in::expand(root.get_mut(), &mut report);
     let draft = ConfigDraft::read(root.get_ref(), &mut report);
     password::report_references(&[], root.get_ref(), &draft.config, &mut report);
     check::check(&draft.config, &draft.spots, &mut report);
@@ -124,7 +125,7 @@ impl ConfigDraft {
         written.constraints = constraint::read(&file, &mut spots, report);
         replace_parts(&mut written.constraints, &written.resources);
         written.constraints.locations.extend(implied_bans::for_guests(&nodes));
-        written.constraints.locations.extend(implied_bans::for_databases(&nodes, &written.resources));
+        written.constraints.locations.extend(implied_bans::for_built_in(&nodes, &written.resources));
         // Clones that all run on the members alone have the same nodes.
         let (mut withheld, is_any_given) = crate::given_nodes::ban_others(&written, &nodes);
         written.constraints.locations.extend(withheld.drain(..if is_any_given { withheld.len() } else { 0 }));

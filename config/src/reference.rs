@@ -95,7 +95,7 @@ fn push_section(text: &mut String, section: &Section) {
     text.push_str(&format!("\n## {title}\n\n"));
     push_paragraph(text, "", section.meaning);
     text.push('\n');
-    for option in section.options {
+    for option in section.own() {
         push_paragraph(text, "- ", &format_option(option));
         push_paragraph(text, "  ", option.meaning);
     }

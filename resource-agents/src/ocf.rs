@@ -33,7 +33,7 @@ pub const VALIDATE_ALL: &str = "validate-all";
 /// Timeout for [`VALIDATE_ALL`]. An operator waits for it.
 const VALIDATE_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// Program that contains the [`config::OWN_AGENTS`].
+/// Program that contains the agents of the [built-in kinds](config::BUILT_IN).
 pub const OWN_PROGRAM: &str = "paceline";
 
 /// First argument of that program for these agents. Their name and the action follow.
@@ -42,7 +42,7 @@ pub const OWN_COMMAND: &str = "resource-agent";
 /// Returns the path of an OCF agent; `None` if it is part of [`OWN_PROGRAM`].
 #[must_use]
 pub fn script_path(ocf_root: &Path, provider: &str, kind: &str) -> Option<PathBuf> {
-    (!config::is_own_agent(provider, kind)).then(|| ocf_root.join("resource.d").join(provider).join(kind))
+    config::BuiltIn::of_ocf(provider, kind).is_none().then(|| ocf_root.join("resource.d").join(provider).join(kind))
 }
 
 /// Returns the invocation that performs `operation` with the agent `ocf:PROVIDER:KIND`.

@@ -8,7 +8,7 @@ use super::Context;
 use super::run_options::{RunOptions, always_waits, never_asks};
 use crate::installed::{fence_directories, installed_agents, ocf_root};
 use client::{Failure, Style};
-use config::{AgentRef, OWN_AGENTS, OWN_PROVIDER, format_duration};
+use config::{AgentRef, BuiltIn, OWN_PROVIDER, format_duration};
 use fencing::agent::BUILTIN_AGENTS;
 use resource_agents::Metadata;
 use resource_agents::metadata::{AgentParameter, ParameterKind};
@@ -77,7 +77,7 @@ pub(crate) fn run(command: &AgentCommand, context: &Context<'_>) -> Result<(), F
         }
         AgentCommand::Test { agent, params, how } => {
             let metadata = read_metadata(agent)?;
-            if OWN_AGENTS.contains(&agent.as_str()) {
+            if BuiltIn::named(agent).is_some() {
                 return Err(Failure::refused(format!("cannot test {agent}: it only works in a cluster")));
             }
             let ["ocf", provider, kind] = agent.split(':').collect::<Vec<_>>()[..] else {
@@ -95,7 +95,7 @@ fn read_metadata(agent: &str) -> Result<Metadata, Failure> {
     let parts: Vec<&str> = agent.split(':').collect();
     let invocation = match parts.as_slice() {
         ["ocf", provider, kind] => resource_agents::ocf::meta_data_invocation(&ocf_root(), provider, kind),
-        [name] if OWN_AGENTS.contains(name) => {
+        [name] if BuiltIn::named(name).is_some() => {
             resource_agents::ocf::meta_data_invocation(&ocf_root(), OWN_PROVIDER, name)
         }
         [name] if name.starts_with("fence_") || BUILTIN_AGENTS.contains(name) => {

@@ -1,8 +1,8 @@
 //! `paceline check [FILE]`: shows where resources run in the running cluster or with a cluster file, and the effect of
 //! losing each node, and all nodes of each site or rack.
 
-mod database;
 mod fencing;
+mod one_primary;
 
 use super::Context;
 use super::source::{assume_promotion, now_ms, set_file_name};
@@ -77,7 +77,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
     if losses > 0 {
         lost.extend(simulate_domain_losses(&config, &rest, &voters));
     }
-    database::correct_losses(&config, &rest, status.as_ref(), &mut lost);
+    one_primary::correct_losses(&config, &rest, status.as_ref(), &mut lost);
     for loss in &mut lost {
         loss.obstacles.extend(fencing::find_lost_devices(&config, loss));
     }

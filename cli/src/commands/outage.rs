@@ -72,7 +72,7 @@ pub(super) fn confirm_harm(
     context: &Context<'_>,
 ) -> Result<(), Failure> {
     render::plan::describe_waits(preview).for_each(|text| context.output.note(&text));
-    preview.lost_slots.iter().filter(|it| !it.is_avoidable).for_each(|it| context.output.note(&it.to_string()));
+    preview.promotion_losses.iter().filter(|it| !it.is_avoidable).for_each(|it| context.output.note(&it.to_string()));
     let harm = preview.avoidable_harm();
     if yes || harm.is_empty() {
         harm.iter().for_each(|harm| context.output.note(&format!("this command does not wait, although {harm}")));

@@ -133,10 +133,10 @@ impl Editor {
             return Err(EditError::new(message).hint("update its resources instead"));
         }
         let has_image = table.contains_key("image");
-        let is_database = table.get("agent").and_then(|it| it.as_str()) == Some("postgresql");
+        let is_built_in = table.get("agent").and_then(|it| config::BuiltIn::named(it.as_str()?)).is_some();
         let (own, params): (Vec<&Pair<'_>>, Vec<_>) =
             read.params.iter().partition(|(option, _)| match table.contains_key("agent") {
-                true if is_database => matches!(*option, "replicas" | "address"),
+                true if is_built_in => matches!(*option, "replicas" | "address"),
                 // Other names may be parameters of the agent in the image.
                 true => has_image && matches!(*option, "image" | "replicas"),
                 false => is_own_option(option, has_image),

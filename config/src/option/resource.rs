@@ -522,21 +522,6 @@ pub(crate) static RESOURCE: Section = Section {
         REPLICAS[1],
         REPLICAS[2],
         REPLICAS[3],
-        Opt::new(
-            "settings",
-            ValueKind::Values,
-            OptionDefault::Unset("those of `postgresql.conf` on each host"),
-            "Settings of `postgresql` for all instances, `{ work_mem = \"64MB\" }`. A change reloads them, or restarts one \
-             instance at a time.",
-        ),
-        Opt::new(
-            "hba",
-            ValueKind::Texts { max: 256 },
-            OptionDefault::Unset("none"),
-            "Rules that `postgresql` keeps in front of the others in `pg_hba.conf`, \
-             `[\"host app app 10.0.0.0/24 scram-sha-256\"]`.",
-        )
-        .also_tried(&["pg_hba"]),
         INSTANCES[6],
         ON_ROLL_OUT_FAILURE,
         SPREAD,

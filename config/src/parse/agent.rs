@@ -1,8 +1,10 @@
 //! Parser of the agent of a resource: `agent`, the lines `start`, `stop` and `check`, `run`, or `image`.
 
 use super::fields::Fields;
+use super::replicas;
 use super::value::Located;
-use crate::agent::{AgentRef, CommandLines, OWN_AGENTS, OWN_PROVIDER, Program, Service, ServiceAddress};
+use crate::agent::{AgentRef, CommandLines, Program, Service, ServiceAddress};
+use crate::built_in::{BUILT_IN, BuiltIn, OWN_PROVIDER, Shape};
 use crate::nearest::nearest_name;
 use crate::option::{GROUP, SET, TEMPLATE};
 use crate::report::Report;
@@ -147,12 +149,14 @@ fn check_dependent(fields: &Fields<'_>, report: &mut Report<'_>) {
             let message = format!("{} has `user`, which has no effect with `image`", fields.subject);
             let hint = "write engine-options = [\"--user=...\"]".to_owned();
             report.error(fields.span_of(option), message, Some(hint));
-        } else if !ways.iter().any(|way| fields.has(way)) {
+        } else if !(ways.iter().any(|way| fields.has(way)) || option == "replicas" && replicas::is_supported(fields)) {
             let ways = ways.iter().map(|way| format!("`{way}`")).collect::<Vec<_>>().join(" or ");
             let message = format!("{} has `{option}`, which requires {ways}", fields.subject);
-            let hint = "other services than containers and `postgresql` need a [clones.NAME] with resource = \"...\"";
+            let kinds = BUILT_IN.iter().filter(|kind| kind.shape != Shape::Single);
+            let kinds = String::from_iter(kinds.map(|kind| format!(" and `{}`", kind.name)));
+            let hint = format!("other services than containers{kinds} need a [clones.NAME] with resource = \"...\"");
             let is_about_instances = option == "replicas" || ways == "`replicas`";
-            report.error(fields.span_of(option), message, is_about_instances.then(|| hint.to_owned()));
+            report.error(fields.span_of(option), message, is_about_instances.then_some(hint));
         }
     }
 }
@@ -250,7 +254,7 @@ fn is_plain(part: &str) -> bool {
 pub(super) fn parse_agent(text: &Located<&str>, report: &mut Report<'_>) -> AgentRef {
     let parts: Vec<&str> = text.value.splitn(4, ':').collect();
     let (message, hint) = match parts.as_slice() {
-        [name] if OWN_AGENTS.contains(name) => return AgentRef::new("ocf", Some(OWN_PROVIDER), name),
+        [name] if BuiltIn::named(name).is_some() => return AgentRef::new("ocf", Some(OWN_PROVIDER), name),
         ["ocf", "pacemaker", "remote"] => (
             "a remote node needs no connection resource".to_owned(),
             "add [nodes.NAME] with role = \"remote\"".to_owned(),
@@ -297,8 +301,11 @@ fn agent_error(text: &str, parts: &[&str]) -> (String, String) {
         }
         "systemd" => (format!("{text:?} is not a valid unit name"), "write \"systemd:nginx\"".to_owned()),
         _ => {
-            let near = nearest_name(class, ["ocf", "command", "systemd", "address", "postgresql"])
-                .map(|word| format!("did you mean \"{word}\"? "));
+            let near = nearest_name(
+                class,
+                ["ocf", "command", "systemd", "address"].into_iter().chain(BUILT_IN.iter().map(|it| it.name)),
+            )
+            .map(|word| format!("did you mean \"{word}\"? "));
             let hint = "write \"ocf:PROVIDER:TYPE\", \"systemd:UNIT\", \"address\" or \"command\"";
             (format!("{text:?} is not an agent"), format!("{}{hint}", near.unwrap_or_default()))
         }

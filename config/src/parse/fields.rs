@@ -12,7 +12,7 @@ use toml::Spanned;
 use toml::de::{DeString, DeTable};
 
 /// Options of one table, converted to their types.
-pub(super) struct Fields<'a> {
+pub(crate) struct Fields<'a> {
     section: &'static Section,
     /// Name of the table in messages, such as `[nodes.alpha]`.
     pub(super) subject: String,
@@ -52,9 +52,8 @@ impl<'a> Fields<'a> {
             items.insert(option.name, Located::new(reader.read(option.kind, value), value.span()));
         }
         let fields = Fields { section, subject, span, items };
-        for option in section.all() {
-            let tried = table.keys().any(|key| is_other_name(option, key.get_ref()));
-            if option.standard == OptionDefault::Required && !fields.has(option.name) && !tried {
+        for option in section.options.iter().filter(|option| matches!(option.standard, OptionDefault::Required)) {
+            if !fields.has(option.name) && !table.keys().any(|key| is_other_name(option, key.get_ref())) {
                 let message = format!("{} has no `{}`", fields.subject, option.name);
                 report.missing(fields.span.clone(), message, Some(option.meaning.to_owned()));
             }
@@ -68,12 +67,12 @@ impl<'a> Fields<'a> {
     }
 
     /// Returns `true` if the option is set, even if its value is invalid.
-    pub(super) fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         self.items.contains_key(name)
     }
 
     /// Returns the position of the option's value, or of the table if the option is not set.
-    pub(super) fn span_of(&self, name: &str) -> Range<usize> {
+    pub(crate) fn span_of(&self, name: &str) -> Range<usize> {
         self.items.get(name).map_or_else(|| self.span.clone(), |item| item.span.clone())
     }
 
@@ -113,18 +112,18 @@ impl<'a> Fields<'a> {
         self.section.option(name).map_or(OptionDefault::Unset(""), |option| option.standard)
     }
 
-    pub(super) fn given_bool(&self, name: &str) -> Option<bool> {
+    pub(crate) fn given_bool(&self, name: &str) -> Option<bool> {
         match self.valid_value(name) {
             Some(ParsedValue::Bool(yes)) => Some(*yes),
             _ => None,
         }
     }
 
-    pub(super) fn bool(&self, name: &str) -> bool {
+    pub(crate) fn bool(&self, name: &str) -> bool {
         self.given_bool(name).unwrap_or(matches!(self.default_value(name), OptionDefault::Bool(true)))
     }
 
-    pub(super) fn given_integer(&self, name: &str) -> Option<i64> {
+    pub(crate) fn given_integer(&self, name: &str) -> Option<i64> {
         match self.valid_value(name) {
             Some(ParsedValue::Integer(number)) => Some(*number),
             _ => None,
@@ -132,7 +131,7 @@ impl<'a> Fields<'a> {
     }
 
     /// Returns the number in an option, or its default. Its range in the option table fits `T`.
-    pub(super) fn integer<T: TryFrom<i64> + Default>(&self, name: &str) -> T {
+    pub(crate) fn integer<T: TryFrom<i64> + Default>(&self, name: &str) -> T {
         let standard = match self.default_value(name) {
             OptionDefault::Integer(number) => number,
             _ => 0,
@@ -140,14 +139,14 @@ impl<'a> Fields<'a> {
         T::try_from(self.given_integer(name).unwrap_or(standard)).unwrap_or_default()
     }
 
-    pub(super) fn given_duration(&self, name: &str) -> Option<Duration> {
+    pub(crate) fn given_duration(&self, name: &str) -> Option<Duration> {
         match self.valid_value(name) {
             Some(ParsedValue::Duration(duration)) => Some(*duration),
             _ => None,
         }
     }
 
-    pub(super) fn duration(&self, name: &str) -> Duration {
+    pub(crate) fn duration(&self, name: &str) -> Duration {
         let standard = match self.default_value(name) {
             OptionDefault::Duration(duration) => duration,
             _ => Duration::ZERO,
@@ -177,7 +176,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    pub(super) fn choice(&self, name: &str) -> &'static str {
+    pub(crate) fn choice(&self, name: &str) -> &'static str {
         let standard = match self.default_value(name) {
             OptionDefault::Choice(word) => word,
             _ => "",
@@ -185,25 +184,25 @@ impl<'a> Fields<'a> {
         self.given_choice(name).unwrap_or(standard)
     }
 
-    pub(super) fn text(&self, name: &str) -> Option<Located<&'a str>> {
+    pub(crate) fn text(&self, name: &str) -> Option<Located<&'a str>> {
         match self.valid_value(name) {
             Some(ParsedValue::Text(text)) => Some(Located::new(text, self.span_of(name))),
             _ => None,
         }
     }
 
-    pub(super) fn string(&self, name: &str) -> Option<String> {
+    pub(crate) fn string(&self, name: &str) -> Option<String> {
         self.text(name).map(|text| text.value.to_owned())
     }
 
-    pub(super) fn texts(&self, name: &str) -> &[Located<&'a str>] {
+    pub(crate) fn texts(&self, name: &str) -> &[Located<&'a str>] {
         match self.valid_value(name) {
             Some(ParsedValue::Texts(texts)) => texts,
             _ => &[],
         }
     }
 
-    pub(super) fn pairs(&self, name: &str) -> &[(Located<&'a str>, Located<String>)] {
+    pub(crate) fn pairs(&self, name: &str) -> &[(Located<&'a str>, Located<String>)] {
         match self.valid_value(name) {
             Some(ParsedValue::Pairs(pairs)) => pairs,
             _ => &[],

@@ -1,6 +1,6 @@
 //! Constraints that follow from remote nodes and guests: some resources never run there.
 
-use crate::agent::{AgentRef, OWN_PROVIDER};
+use crate::agent::AgentRef;
 use crate::constraint::Location;
 use crate::id::NodeId;
 use crate::node::Node;
@@ -18,12 +18,11 @@ pub(super) fn for_guests(nodes: &BTreeMap<NodeId, Node>) -> impl Iterator<Item =
     })
 }
 
-/// Returns a constraint for each PostgreSQL clone, which bans it from all remote nodes. Its agent needs a member.
-pub(super) fn for_databases(nodes: &BTreeMap<NodeId, Node>, resources: &[Resource]) -> Vec<Location> {
-    let agent = AgentRef::new("ocf", Some(OWN_PROVIDER), "postgresql");
-    let is_database = |top: &&Resource| top.with_contents().iter().any(|it| it.agent() == Some(&agent));
-    let databases = resources.iter().filter(is_database).filter(|_| nodes.values().any(Node::is_remote));
-    databases
-        .map(|it| Location::ban_without_probes(format!("{} needs a member", it.id), &it.id, "#kind ne cluster"))
+/// Returns a constraint for each resource whose built-in agent needs a member, which bans it from all remote nodes.
+pub(super) fn for_built_in(nodes: &BTreeMap<NodeId, Node>, resources: &[Resource]) -> Vec<Location> {
+    let needs_member = |part: &&Resource| part.agent().and_then(AgentRef::built_in).is_some_and(|it| it.needs_member);
+    let has_remote_node = nodes.values().any(Node::is_remote);
+    let tops = resources.iter().filter(|top| has_remote_node && top.with_contents().iter().any(needs_member));
+    tops.map(|it| Location::ban_without_probes(format!("{} needs a member", it.id), &it.id, "#kind ne cluster"))
         .collect()
 }

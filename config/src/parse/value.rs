@@ -13,9 +13,9 @@ use toml::de::{DeInteger, DeTable, DeValue};
 
 /// A value and its byte range in the file.
 #[derive(Clone, Debug)]
-pub(super) struct Located<T> {
-    pub(super) value: T,
-    pub(super) span: Range<usize>,
+pub(crate) struct Located<T> {
+    pub(crate) value: T,
+    pub(crate) span: Range<usize>,
 }
 
 impl<T> Located<T> {

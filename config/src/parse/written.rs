@@ -1,7 +1,6 @@
 //! The cluster file as the scheduler reads it: nodes, resources and constraints, with Pacemaker's option names
 //! ([`crate::written`]).
 
-pub(super) mod replicas;
 mod resource;
 mod values;
 

@@ -90,10 +90,11 @@ impl Attribute {
         !matches!(self.subject, AttributeTarget::Transient { .. })
     }
 
-    /// Returns `true` for a measurement that changes all the time, and therefore causes no event or alert.
+    /// Returns `true` for a measurement of a primary, `replication-TOPIC:SERVICE`. It changes all the time, and
+    /// therefore causes no event or alert.
     #[must_use]
     pub fn is_measurement(&self) -> bool {
-        crate::replication::OF_PRIMARY.iter().any(|prefix| self.name.starts_with(prefix))
+        self.name.starts_with("replication-") && self.name.contains(':')
     }
 
     /// Refuses reserved names, and names and values that are too long or have invalid characters.

@@ -836,29 +836,32 @@ pub struct Preview {
     /// Moves of a rebalance, in their order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub moves: Vec<PlannedMove>,
-    /// Replication slots that promotions would lose.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub lost_slots: Vec<LostSlot>,
+    /// Data that promotions would lose.
+    #[serde(rename = "lost_slots", default, skip_serializing_if = "Vec::is_empty")]
+    pub promotion_losses: Vec<PromotionLoss>,
 }
 
-/// Replication slot that the next primary of a database lacks.
+/// Part of a replicated service that its next primary lacks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
-pub struct LostSlot {
-    /// Name of the database.
+pub struct PromotionLoss {
+    /// Name of the service.
     pub resource: ResourceId,
     /// Node of the next primary.
     pub node: NodeId,
-    /// Name of the slot.
+    /// Kind of the part, such as "the replication slot".
+    #[serde(default)]
+    pub noun: String,
+    /// Name of the part.
     pub name: String,
-    /// `true` if that node will get a copy of the slot.
+    /// `true` if that node will get a copy of it.
     pub is_avoidable: bool,
 }
 
-impl std::fmt::Display for LostSlot {
+impl std::fmt::Display for PromotionLoss {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let LostSlot { resource, node, name, is_avoidable } = self;
+        let PromotionLoss { resource, node, noun, name, is_avoidable } = self;
         let yet = if *is_avoidable { " yet" } else { "" };
-        write!(f, "{resource} loses the replication slot {name}: {node} has no copy of it{yet}")
+        write!(f, "{resource} loses {noun} {name}: {node} has no copy of it{yet}")
     }
 }
 
@@ -922,15 +925,15 @@ impl std::fmt::Display for Outage {
 }
 
 impl Preview {
-    /// Describes the harm that an operator can avoid by waiting: for a job, a fencing, a slot, or a replica that lags.
+    /// Describes the harm that an operator can avoid by waiting: for a job, a fencing, a copy, or a replica that lags.
     #[must_use]
     pub fn avoidable_harm(&self) -> Vec<String> {
         let jobs = self.jobs.iter().map(|(job, node)| format!("job {job} is running on {node}"));
         let roles = self.outages.iter().filter(|it| it.kind == OutageKind::NoSuccessor);
         let roles = roles.map(|it| format!("no other instance of {} can be promoted yet", it.resource));
         let down = self.outages.iter().filter(|it| it.kind == OutageKind::AwaitsFencing);
-        let slots = self.lost_slots.iter().filter(|it| it.is_avoidable).map(ToString::to_string);
-        jobs.chain(roles).chain(down.map(ToString::to_string)).chain(slots).collect()
+        let losses = self.promotion_losses.iter().filter(|it| it.is_avoidable).map(ToString::to_string);
+        jobs.chain(roles).chain(down.map(ToString::to_string)).chain(losses).collect()
     }
 }
 

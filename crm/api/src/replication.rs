@@ -1,6 +1,6 @@
 //! State of the instances of a replicated service. Its agent reports it in attributes, as JSON.
 
-pub use crate::database_risk::DatabaseRisk;
+pub use crate::reported_risk::ReportedRisk;
 use config::NodeId;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -12,10 +12,6 @@ pub const REPLICATION: &str = "replication:";
 
 /// Prefix of the temporary node attribute of a primary with its [`Lags`].
 pub const REPLICATION_LAG: &str = "replication-lag:";
-
-/// Prefixes of the temporary node attributes that only a primary has. Their changes cause no events.
-pub const OF_PRIMARY: [&str; 4] =
-    [REPLICATION_LAG, "replication-archive:", "replication-slots:", "replication-settings:"];
 
 /// Prefix of the node attribute with which an operator forces the promotion of an instance.
 pub const FORCE_PROMOTION: &str = "force-promotion:";
@@ -40,10 +36,10 @@ pub struct Replication {
     pub forcing_loses: Option<String>,
     /// Risks that do not keep the instance from replicating.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub risks: Vec<DatabaseRisk>,
-    /// Replication slots that a promotion of this standby would lose. The value is `true` if waiting can avoid that.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub missing_slots: BTreeMap<String, bool>,
+    pub risks: Vec<ReportedRisk>,
+    /// Names of what a promotion of this standby would lose. The value is `true` if waiting can avoid that.
+    #[serde(rename = "missing_slots", default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub promotion_loses: BTreeMap<String, bool>,
 }
 
 /// Role or present work of an instance of a replicated service.

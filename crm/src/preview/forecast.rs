@@ -44,7 +44,7 @@ pub(super) fn subtract_baseline(mut all: Preview, real: &Situation<'_>) -> Previ
     all.interruptions.retain(|it| own.contains(it.resource.as_str()) || !is_known(&it.resource));
     all.outages.retain(|it| !has_outage(&anyway, it));
     all.jobs.retain(|job, _| !anyway.jobs.contains_key(job));
-    all.lost_slots.retain(|it| !anyway.lost_slots.contains(it));
+    all.promotion_losses.retain(|it| !anyway.promotion_losses.contains(it));
     all
 }
 
@@ -179,7 +179,7 @@ impl<'a> Forecast<'a> {
             all.roll_out_ms =
                 self.found.roll_out_ms.map(|it| config::to_millis(duration(now.cib, &whole)).saturating_add(it));
         }
-        all.lost_slots = crate::summary::lost_slots(now.cib, &all.actions);
+        all.promotion_losses = crate::summary::promotion_losses(now.cib, &all.actions);
         // No step follows a fencing that costs quorum.
         if all.loses_quorum && first.graph.fenced_nodes().any(|node| is_newly_fenced(now.cib, after.cib, node)) {
             all.actions.retain(|it| it.fences.is_some());

@@ -1,12 +1,12 @@
 //! Roles, lags and problems that the agents of replicated services report.
 
-use api::control::{LostSlot, PlannedAction};
+use api::control::{PlannedAction, PromotionLoss};
 use api::problem::ProblemKind;
 use api::replication::{FORCE_PROMOTION, Lags, REPLICATION, REPLICATION_LAG, Replication, ReplicationState};
 use api::risk::Risk;
 use api::summary::ResourceSummary;
 use cib::{Activity, Cib};
-use config::{NodeId, OperationName, ResourceId};
+use config::{BuiltIn, NodeId, OperationName, ResourceId};
 use resource_agents::single_line;
 use serde::de::DeserializeOwned;
 
@@ -23,6 +23,10 @@ fn reports<'c, T: DeserializeOwned>(
     })
 }
 
+fn find_kind(cib: &Cib, resource: &ResourceId) -> Option<&'static BuiltIn> {
+    cib.definitions.resources.get(resource)?.built_in()
+}
+
 /// Adds the reports to the instances.
 pub(super) fn add_replication(cib: &Cib, rows: &mut [ResourceSummary]) {
     let lags = Vec::from_iter(reports::<Lags>(cib, REPLICATION_LAG));
@@ -36,16 +40,17 @@ pub(super) fn add_replication(cib: &Cib, rows: &mut [ResourceSummary]) {
     }
 }
 
-/// Returns the slots that the first promotion of each database would lose. Later ones depend on later reports.
-pub(crate) fn lost_slots(cib: &Cib, actions: &[PlannedAction]) -> Vec<LostSlot> {
+/// Returns what the first promotion of each service would lose. Later ones depend on later reports.
+pub(crate) fn promotion_losses(cib: &Cib, actions: &[PlannedAction]) -> Vec<PromotionLoss> {
     let promotions =
         actions.iter().flat_map(|it| &it.call).filter(|it| it.operation == OperationName::Promote.as_str());
     let of_instance = |(resource, node, report): (ResourceId, &NodeId, Replication)| {
         let is_next = promotions.clone().find(|it| it.resource == resource).is_some_and(|it| it.node == *node);
-        let node = node.clone();
-        report.missing_slots.into_iter().filter(move |_| is_next).map(move |(name, is_avoidable)| LostSlot {
+        let (node, noun) = (node.clone(), find_kind(cib, &resource).map_or("", |kind| kind.promotion_loss));
+        report.promotion_loses.into_iter().filter(move |_| is_next).map(move |(name, is_avoidable)| PromotionLoss {
             resource: resource.clone(),
             node: node.clone(),
+            noun: noun.to_owned(),
             name: single_line(&name),
             is_avoidable,
         })
@@ -53,12 +58,13 @@ pub(crate) fn lost_slots(cib: &Cib, actions: &[PlannedAction]) -> Vec<LostSlot> 
     reports(cib, REPLICATION).flat_map(of_instance).collect()
 }
 
-/// Returns the first reported risk of each kind and database, with all nodes that report the same.
-pub(super) fn database_risks(cib: &Cib) -> Vec<Risk> {
+/// Returns the first reported risk of each kind and service, with all nodes that report the same.
+pub(super) fn reported_risks(cib: &Cib) -> Vec<Risk> {
     let (all, mut risks) = (Vec::from_iter(reports::<Replication>(cib, REPLICATION)), Vec::<Risk>::new());
     for (resource, reported) in all.iter().flat_map(|(resource, _, it)| it.risks.iter().map(move |it| (resource, it))) {
         let same = all.iter().filter(|it| it.0 == *resource && it.2.risks.contains(reported));
-        let risk = reported.to_risk(resource, &Vec::from_iter(same.map(|it| it.1)));
+        let texts = find_kind(cib, resource).map_or(&[][..], |kind| kind.risks);
+        let risk = reported.to_risk(texts, resource, &Vec::from_iter(same.map(|it| it.1)));
         risks.extend(risks.iter().all(|known| !known.is_same(&risk)).then_some(risk));
     }
     risks

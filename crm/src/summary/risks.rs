@@ -70,7 +70,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     add_agent_risks(cib, &suspects, &mut risks);
     add_notification_risks(cib, &mut risks);
     add_image_risks(cib, &mut risks);
-    risks.extend(super::replication::replication_risks(cib).chain(super::replication::database_risks(cib)));
+    risks.extend(super::replication::replication_risks(cib).chain(super::replication::reported_risks(cib)));
     for (disk, node) in cib.durable.attributes.outdated_copies() {
         let text = format!(
             "the DRBD resource {disk} is outdated on {node}, so it cannot be promoted there. This ends when DRBD has copied \

@@ -18,6 +18,16 @@ const WORDS: [(&str, &str); 5] = [
 /// File names that do not describe the contents.
 const VAGUE_NAMES: [&str; 5] = ["utils.rs", "util.rs", "common.rs", "helpers.rs", "mod.rs"];
 
+/// Places that may name a built-in kind: its package and row, the list of agents, and help texts.
+const MAY_NAME_KINDS: [&str; 6] = [
+    "agents/postgresql",
+    "config/src/built_in",
+    "config/src/built_in.rs",
+    "cli/src/main.rs",
+    "config/src/option/resource.rs",
+    "config/src/parse/lossy.rs",
+];
+
 /// Checks the text of every file.
 pub fn check(sources: &[Source], broken: &mut Vec<Broken>) {
     for source in sources {
@@ -50,6 +60,14 @@ fn check_rust_file(source: &Source, report: &mut dyn FnMut(Option<usize>, String
     }
     if !source.text.starts_with("//!") {
         report(Some(1), "a file begins with `//!` and a description".into());
+    }
+    let is_product = !source.path.iter().any(|part| ["tests", "tests.rs", "xtask"].iter().any(|it| part == *it));
+    if is_product && !MAY_NAME_KINDS.iter().any(|allowed| source.path.starts_with(allowed)) {
+        let code = source.text.lines().take_while(|line| *line != "#[cfg(test)]").map(str::trim_start);
+        let names_kind = |line: &str| !line.starts_with("//") && line.to_lowercase().contains("postgres");
+        for (_, number) in code.zip(1..).filter(|(line, _)| names_kind(line)) {
+            report(Some(number), "code names a built-in kind of service: read its row (`config::BuiltIn`)".into());
+        }
     }
     let lines = source.text.lines().count();
     let reason = source.text.lines().take(40).any(|line| line.starts_with("// long:"));

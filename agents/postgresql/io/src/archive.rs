@@ -5,7 +5,7 @@ use super::error::cannot;
 use super::query::Sessions;
 use super::settings::{Settings, output};
 use super::{Error, Result, server};
-use api::replication::DatabaseRisk;
+use crate::risk::DatabaseRisk;
 use postgresql::{Archive, Archiver, ArchiverState, History, Lsn, Mark, Marks, Position};
 use std::collections::BTreeSet;
 use std::fs;

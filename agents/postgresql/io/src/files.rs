@@ -4,7 +4,7 @@
 use super::query::Sessions;
 use super::settings::{Settings, describe_refusal};
 use super::{Result, access, directory, server};
-use api::replication::DatabaseRisk;
+use crate::risk::DatabaseRisk;
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};

@@ -24,6 +24,7 @@ mod query;
 mod relay;
 mod repair;
 mod requests;
+mod risk;
 mod server;
 mod settings;
 mod standby;

@@ -4,7 +4,7 @@ use super::files::Digests;
 use super::settings::Settings;
 use super::{Error, Result};
 use api::control::{ControlRequest, EventQuery};
-use api::replication::{FORCE_PROMOTION, Lags, OF_PRIMARY, REPLICATION, Replication};
+use api::replication::{FORCE_PROMOTION, Lags, REPLICATION, REPLICATION_LAG, Replication};
 use api::summary::{NodeCondition, ResourceSummary, Summary};
 use api::{Attribute, AttributeTarget};
 use client::{Client, DaemonOptions, Failure, Output, TemporaryAttributes};
@@ -17,6 +17,9 @@ use std::time::Duration;
 
 /// Prefix of promotion scores.
 const SCORE: &str = "master-";
+
+/// Prefixes of the temporary node attributes that only a primary has.
+const OF_PRIMARY: [&str; 4] = [REPLICATION_LAG, "replication-archive:", "replication-slots:", "replication-settings:"];
 
 /// Address of a server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -217,7 +220,7 @@ impl Peers {
     pub(super) fn publish(&mut self, mut report: Report, score: Option<u32>) -> Result {
         let is_too_long = |it: &Report| json!(it).to_string().len() > api::MAX_ATTRIBUTE_VALUE;
         while is_too_long(&report)
-            && (report.replication.risks.pop().is_some() || report.replication.missing_slots.pop_last().is_some())
+            && (report.replication.risks.pop().is_some() || report.replication.promotion_loses.pop_last().is_some())
         {
         }
         self.set(REPLICATION, Some(json!(report).to_string()))?;

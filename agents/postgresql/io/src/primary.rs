@@ -8,7 +8,8 @@ use super::relay::Call;
 use super::server::Replicating;
 use super::supervisor::{GRACE, Instance};
 use super::{Error, Result, server};
-use api::replication::{DatabaseRisk, Lags, ReplicationState};
+use crate::risk::DatabaseRisk;
+use api::replication::{Lags, ReplicationState};
 use config::NodeId;
 use postgresql::{LocalSlots, Lsn, Nodes, Position, Progress, Slots, Step, Synchronous, primary_score};
 use std::collections::BTreeMap;
@@ -117,12 +118,15 @@ impl Primary {
         if !self.synchronous.record.standbys.iter().any(is_near) || it.cluster.sites.keys().all(is_near) {
             self.spread = Instant::now();
         } else if let Some(site) = it.cluster.sites.get(&it.settings.node).filter(|_| self.spread.elapsed() > GRACE) {
-            it.report.replication.risks.push(DatabaseRisk::OneSite { site: site.clone() });
+            it.report.replication.risks.push(DatabaseRisk::OneSite { site: site.clone() }.into());
         }
         let lost = list_names(self.lost_slots.0.keys()).filter(|_| self.has_taken_over);
         let risks =
             self.archiving.iter().flat_map(Archiving::risks).chain(archived.err().map(|_| DatabaseRisk::ArchiverFails));
-        it.report.replication.risks.extend(risks.chain(lost.map(|names| DatabaseRisk::SlotsLost { names })));
+        it.report
+            .replication
+            .risks
+            .extend(risks.chain(lost.map(|names| DatabaseRisk::SlotsLost { names })).map(Into::into));
     }
 
     /// Updates the archive, and what the successor needs.
@@ -141,7 +145,7 @@ impl Primary {
         }
         (it.handover.archive, self.has_taken_over) = (self.archiving.as_ref().map(Archiving::archive), true);
         // A standby can use its copy of a slot only when the consumer has passed such a record.
-        if it.cluster.reports.values().any(|other| other.replication.missing_slots.values().any(|follows| *follows)) {
+        if it.cluster.reports.values().any(|other| other.replication.promotion_loses.values().any(|follows| *follows)) {
             let _ = it.sessions.run("SELECT pg_log_standby_snapshot();");
         }
         Ok(())

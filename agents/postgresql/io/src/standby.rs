@@ -10,7 +10,8 @@ use super::repair::Repair;
 use super::server::Replicating;
 use super::supervisor::{GRACE, Instance};
 use super::{Error, Result, access, archive, limits, server, wal};
-use api::replication::{DatabaseRisk, ReplicationState};
+use crate::risk::DatabaseRisk;
+use api::replication::ReplicationState;
 use postgresql::{
     Candidate, Comparison, Data, History, Lsn, Offer, Position, PrimaryLog, Remedy, STUCK_TIMEOUT, Slot, StuckStandby,
 };
@@ -175,9 +176,9 @@ impl Standby {
         };
         let replication = &mut it.report.replication;
         replication.forcing_loses = loss.filter(|_| self.replicated.elapsed() > delay);
-        replication.missing_slots = missing.into_iter().map(|(name, slot)| (name, slot == Slot::Failover)).collect();
+        replication.promotion_loses = missing.into_iter().map(|(name, slot)| (name, slot == Slot::Failover)).collect();
         let overdue = uncopied.filter(|_| self.slots_copied.elapsed() > COPY_TIMEOUT);
-        replication.risks.extend(overdue.map(|names| DatabaseRisk::SlotsNotCopied { names }));
+        replication.risks.extend(overdue.map(|names| DatabaseRisk::SlotsNotCopied { names }.into()));
     }
 
     /// Follows the slots and the archive of the primary. Without one, the instances pool what they know of the archive.

@@ -14,7 +14,8 @@ use super::server::Replicating;
 use super::settings::Settings;
 use super::standby::Standby;
 use super::{Error, Result, access, directory, processes, server};
-use api::replication::{DatabaseRisk, Replication, ReplicationState};
+use crate::risk::DatabaseRisk;
+use api::replication::{Replication, ReplicationState};
 use postgresql::SlotChange;
 use resource_agents::Outcome;
 use std::collections::BTreeSet;
@@ -328,7 +329,7 @@ impl Supervisor {
             };
             self.inspection = (instance.inspect(is_running), Instant::now());
         }
-        instance.report.replication.risks.extend(self.inspection.0.iter().cloned());
+        instance.report.replication.risks.extend(self.inspection.0.iter().cloned().map(Into::into));
         self.publish();
         self.instance.handover.store(&self.instance.settings);
     }

@@ -80,7 +80,7 @@ fn find_losses(preview: &Preview) -> Vec<Label> {
     let added = preview.actions.iter().filter(|it| !it.anyway).flat_map(|it| &it.call);
     let stops = added.filter(|it| it.operation == "stop" && !known.contains(it.resource.base_name()));
     losses.extend(stops.map(|it| Label::new(Mark::Warn, format!("{} stays stopped on {}", it.resource, it.node))));
-    losses.extend(preview.lost_slots.iter().map(|it| Label::new(Mark::Bad, it.to_string())));
+    losses.extend(preview.promotion_losses.iter().map(|it| Label::new(Mark::Bad, it.to_string())));
     losses.extend(
         preview.jobs.iter().map(|(job, node)| Label::new(Mark::Warn, format!("Job {job} on {node} ends early"))),
     );

@@ -38,7 +38,7 @@ pub fn format_plan(differences: &[String], preview: &Preview, stopped: &[Planned
 pub fn format_preview(preview: &Preview, paint: Paint) -> String {
     let Preview { actions, interruptions, roll_out_ms, jobs, loses_quorum, outages, .. } = preview;
     let losses = outages.iter().filter(|it| it.kind != OutageKind::Stops).map(ToString::to_string);
-    let losses = losses.chain(preview.lost_slots.iter().map(ToString::to_string));
+    let losses = losses.chain(preview.promotion_losses.iter().map(ToString::to_string));
     let jobs = jobs.iter().map(|(job, node)| format!("job {job} on {node} ends early"));
     let mut losses: String =
         losses.chain(jobs).chain(loses_quorum.then(|| NO_QUORUM.to_owned())).map(|it| wrap("  ", &it)).collect();

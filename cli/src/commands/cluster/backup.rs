@@ -15,7 +15,7 @@ use certificates::Role;
 use client::archive::{pack, unpack};
 use client::{Failure, REPLY_TIMEOUT};
 use config::stored::{PRESENT, migrate};
-use config::{AgentRef, Config, Container, SecretValue, SecretValues, TargetRole};
+use config::{Config, Container, SecretValue, SecretValues, TargetRole};
 use membership_io::{Authority, durable};
 use resource_agents_io::SecretKey;
 use std::collections::BTreeMap;
@@ -277,8 +277,7 @@ fn add_missing_secrets(mut secrets: SecretValues, context: &Context<'_>) -> Resu
 
 /// Returns the memory for a backup of release 0.1.0, which has none: each database of its file may have existed.
 fn assume_databases(config: &Config) -> ClusterMemory {
-    let is_database = |it: &AgentRef| matches!(it, AgentRef::Ocf { provider, kind } if provider == "paceline" && kind == "postgresql");
-    let databases = config.resources.iter().filter(|(_, it)| is_database(it));
+    let databases = config.resources.iter().filter(|(_, agent)| agent.has_one_primary());
     let mut memory = ClusterMemory::default();
     memory
         .attributes

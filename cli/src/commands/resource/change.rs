@@ -299,7 +299,7 @@ fn change_defaults(
 /// Returns the full name of an agent that was given without its provider. Refuses an agent that is not installed here
 /// if its name looks like a typing mistake.
 fn find_agent(agent: &str, forced: bool, context: &Context<'_>) -> Result<String, Failure> {
-    let is_short = !agent.contains([':', '=']) && agent != "address" && !config::OWN_AGENTS.contains(&agent);
+    let is_short = !agent.contains([':', '=']) && agent != "address" && config::BuiltIn::named(agent).is_none();
     if !is_short && (forced || !agent.starts_with("ocf:")) {
         return Ok(agent.to_owned());
     }

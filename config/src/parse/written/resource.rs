@@ -2,8 +2,8 @@
 
 use super::super::fields::Fields;
 use super::super::value::{Located, ParsedValue};
-use super::super::{agent, container};
-use super::{replicas, values};
+use super::super::{agent, container, replicas};
+use super::values;
 use crate::agent::AgentRef;
 use crate::meta::MetaAttributes;
 use crate::operation::{Operation, OperationOptions};
@@ -30,7 +30,7 @@ enum DraftKind {
     Primitive,
     Group,
     Clone,
-    /// Clone of a container with `replicas`, which already has its part.
+    /// Clone of a resource with `replicas`, which already has its part.
     Replicas,
 }
 
@@ -45,8 +45,8 @@ pub(super) fn read(
         let fields = Fields::read(&RESOURCE, name.value, name.span.clone(), table, report);
         let resource = read_primitive(name.value, &fields, file, &RESOURCE, spots, report);
         container::record_data(name.value, &fields, spots, report);
-        if fields.has("replicas") && fields.has("image") {
-            let clone = replicas::replicated(resource, replicas::read(&fields, report));
+        if fields.has("replicas") && replicas::is_supported(&fields) {
+            let clone = replicas::read(resource, &fields, report);
             let id = clone.id.clone();
             spots.set(ConfigPart::Meta(format!("{id}.meta"), "promotable"), fields.span_of("promoted-max"));
             add_draft(

@@ -1,25 +1,22 @@
-//! Checks the clone around the agent `postgresql`, whose safety needs a single primary.
+//! Checks the clone around a built-in kind whose safety needs [one primary](crate::Shape::OnePrimary).
 
 use super::Check;
-use crate::agent::{AgentRef, OWN_PROVIDER};
+use crate::built_in::WITHOUT_STANDBY;
 use crate::constraint::LocationPreference;
 use crate::meta::MetaAttributes;
 use crate::position::ConfigPart;
 use crate::written::{Resource, ResourceKind, certainly_applies, possible_values};
 
 impl Check<'_, '_, '_> {
-    pub(super) fn check_databases(&mut self) {
-        let (written, agent) = (&self.config.written, AgentRef::new("ocf", Some(OWN_PROVIDER), "postgresql"));
-        for (name, _) in self.config.resources.iter().filter(|it| *it.1 == agent) {
+    pub(super) fn check_primaries(&mut self) {
+        let written = &self.config.written;
+        for (name, _) in self.config.resources.iter().filter(|(_, agent)| agent.has_one_primary()) {
             let Some(around) = written.chain(name.as_str()) else { continue };
             let is_always = |holds: fn(&MetaAttributes) -> Option<bool>, default| {
                 possible_values(written, &around[..1], holds).into_iter().all(|it| it.unwrap_or(default))
             };
-            let has_choice = around
-                .iter()
-                .flat_map(|it| &it.params)
-                .flat_map(|it| &it.values)
-                .any(|it| it.name == "without_standby");
+            let has_choice =
+                around.iter().flat_map(|it| &it.params).flat_map(|it| &it.values).any(|it| it.name == WITHOUT_STANDBY);
             let (message, hint) = if !matches!(around[0].kind, ResourceKind::Clone(_))
                 || !is_always(|it| it.promotable, false)
             {

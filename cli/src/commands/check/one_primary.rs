@@ -1,10 +1,10 @@
-//! Corrects simulated losses for the agent `postgresql`. The scheduler assumes that any instance can be promoted.
+//! Corrects simulated losses for built-in kinds with [one primary](config::Shape::OnePrimary). The scheduler assumes
+//! that any instance can be promoted.
 
 use api::replication::ReplicationState;
 use api::summary::Summary;
 use config::{
-    AgentRef, Config, Location, LocationPreference, LocationScore, LocationSubject, OWN_PROVIDER, ResourceId, Role,
-    Score,
+    Config, Location, LocationPreference, LocationScore, LocationSubject, ResourceId, Role, Score, WITHOUT_STANDBY,
 };
 use scheduler::facts;
 use scheduler::loss::{EffectKind, Loss, simulate_loss};
@@ -23,9 +23,8 @@ struct Database<'a> {
 
 /// Removes the promotions that the agent would refuse. Marks each loss of a site after which writes would wait.
 pub(super) fn correct_losses(config: &Config, rest: &Situation, status: Option<&Summary>, losses: &mut [Loss]) {
-    let (before, agent) =
-        (Outcome::without_failed(&facts::read(rest)), AgentRef::new("ocf", Some(OWN_PROVIDER), "postgresql"));
-    let names = config.resources.iter().filter(|(_, it)| **it == agent);
+    let before = Outcome::without_failed(&facts::read(rest));
+    let names = config.resources.iter().filter(|(_, agent)| agent.has_one_primary());
     let databases = Vec::from_iter(names.filter_map(|(name, _)| Database::find(config, name, &before, status)));
     for loss in losses.iter_mut().filter(|it| it.quorate) {
         let is_lost = |node: &&str| loss.nodes.iter().any(|it| it == node);
@@ -74,7 +73,7 @@ impl<'a> Database<'a> {
             confirming.retain(is_distant);
         }
         let mut params = around.iter().flat_map(|it| &it.params).flat_map(|it| &it.values);
-        let continues_alone = params.any(|it| it.name == "without_standby" && it.value.as_deref() == Some("continue"));
+        let continues_alone = params.any(|it| it.name == WITHOUT_STANDBY && it.value.as_deref() == Some("continue"));
         Some(Database { name, clone: &around[0].id, primary, confirming, continues_alone })
     }
 

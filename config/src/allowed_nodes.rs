@@ -46,7 +46,7 @@ impl Config {
                 && !matches!(&location.subject, LocationSubject::Resource(name) if is_about_other(name))
         };
         let is_open = |node: &&NodeId| {
-            let mut written = self.written.constraints.locations.iter().filter(|it| it.id != crate::NOT_GIVEN);
+            let mut written = self.written.constraints.locations.iter().filter(|it| it.id != crate::Addition::NotGiven);
             self.properties.symmetric_cluster || written.any(|it| may_allow(it, node))
         };
         let hosts = self.nodes.values().filter(|it| !it.is_vote_only()).map(|it| &it.name);

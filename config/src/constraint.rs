@@ -5,6 +5,7 @@
 
 use crate::NodeId;
 use crate::choice::choice;
+use crate::location_id::{Addition, LocationId};
 use crate::role::Role;
 use crate::score::Score;
 use crate::written::Rule;
@@ -49,8 +50,8 @@ pub enum LocationSubject {
 /// Preference of a resource for nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Location {
-    /// Identifier of the constraint.
-    pub id: String,
+    /// Origin of the constraint.
+    pub id: LocationId,
     /// Resources to which the constraint applies.
     pub subject: LocationSubject,
     /// Role of the instances to which the constraint applies; `None` for all.
@@ -64,9 +65,9 @@ pub struct Location {
 impl Location {
     /// Returns a constraint that gives a resource a score on one node, in one role or in all.
     #[must_use]
-    pub fn on_node(id: &str, subject: String, role: Option<Role>, node: &NodeId, score: Score) -> Location {
+    pub fn on_node(reason: Addition, subject: String, role: Option<Role>, node: &NodeId, score: Score) -> Location {
         Location {
-            id: id.to_owned(),
+            id: LocationId::Added(reason),
             subject: LocationSubject::Resource(subject),
             role,
             discovery: Discovery::Always,
@@ -79,7 +80,7 @@ impl Location {
     /// # Panics
     /// If `rule` is not the text of a [`Rule`].
     #[must_use]
-    pub fn ban_without_probes(id: String, resource: &str, rule: &str) -> Location {
+    pub fn ban_without_probes(id: LocationId, resource: &str, rule: &str) -> Location {
         let rule = Rule::parse(rule).expect("callers pass a fixed rule");
         let preference = LocationPreference::Rule(LocationRule { rule, score: RuleScore::Score(Score::NEVER) });
         let subject = LocationSubject::Resource(resource.to_owned());

@@ -7,6 +7,7 @@ use crate::constraint::{Location, LocationPreference, LocationRule, LocationSubj
 use crate::id::NodeId;
 use crate::node::Node;
 use crate::written::{Combine, Comparison, Condition, Configuration, Resource, Rule, ValueSource};
+use crate::{Addition, LocationId};
 use crate::{Config, Score};
 use regex_lite::Regex;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,9 +17,6 @@ pub(crate) const ALL_RESOURCES: &str = "all-resources";
 
 /// Attribute of the nodes without that option.
 pub(crate) const RESTRICTED: &str = "#restricted";
-
-/// Id of the constraints that ban resources from the remote nodes that they were not given to.
-pub const NOT_GIVEN: &str = "not given to this remote node";
 
 /// Returns the bans, and whether any resource is given to a node.
 pub(crate) fn ban_others(written: &Configuration, nodes: &BTreeMap<NodeId, Node>) -> (Vec<Location>, bool) {
@@ -58,7 +56,8 @@ pub(crate) fn ban_others(written: &Configuration, nodes: &BTreeMap<NodeId, Node>
         let own = Vec::from_iter(given.get(top.id.as_str()).into_iter().flatten());
         let rule =
             format!("defined {RESTRICTED}{}", String::from_iter(own.iter().map(|it| format!(" and #uname ne '{it}'"))));
-        (own.len() < restricted.len()).then(|| Location::ban_without_probes(NOT_GIVEN.to_owned(), &top.id, &rule))
+        (own.len() < restricted.len())
+            .then(|| Location::ban_without_probes(LocationId::Added(Addition::NotGiven), &top.id, &rule))
     };
     (written.resources.iter().filter_map(ban).collect(), !given.is_empty())
 }
@@ -67,7 +66,7 @@ pub(crate) fn ban_others(written: &Configuration, nodes: &BTreeMap<NodeId, Node>
 /// remote node would get their probes.
 pub(crate) fn bans_of_removed(before: &Configuration, now: &Configuration, removed: &BTreeSet<&str>) -> Vec<Location> {
     let mut bans: BTreeMap<&str, &Location> = BTreeMap::new();
-    for ban in before.constraints.locations.iter().filter(|it| it.id == NOT_GIVEN) {
+    for ban in before.constraints.locations.iter().filter(|it| it.id == Addition::NotGiven) {
         let LocationSubject::Resource(top) = &ban.subject else { continue };
         bans.insert(top, ban);
     }
@@ -122,7 +121,7 @@ impl Location {
         let names_node =
             |it: &Condition| matches!(it, Condition::Attribute { value: Some(it), .. } if it == node.name.as_str());
         node.is_restricted()
-            && self.id == NOT_GIVEN
+            && self.id == Addition::NotGiven
             && self.rule().is_some_and(|it| !it.conditions.iter().any(names_node))
     }
 }

@@ -1,57 +1,45 @@
 //! Connects the cluster's CIB to the [scheduler](scheduler), which knows nothing about rings, orders and agents.
 //!
 //! ```text
-//! Cib, view -> configuration (with overrides), status -> scheduler -> further orders -> audit, cut -> hold -> Graph
+//! Cib, view -> prepare -> scheduler -> hold (further orders) -> audit, cut -> hold (waits) -> Graph
 //! ```
 //!
 //! Placement and actions are decided by the scheduler. Each schedule is audited before use, and actions that the audit
 //! rejects are left out.
 
 mod call;
-mod configuration;
-mod dependency;
-mod edge;
 pub(crate) mod effects;
-mod guest;
 mod healthy_time;
 mod hold;
-mod instances;
-mod jobs;
-mod last_choice;
 mod notify;
 mod orders;
 mod partial;
-mod pause;
-mod prerequisite;
-mod restart;
-pub(crate) mod roll_out;
+mod prepare;
 mod secret_access;
-mod settings;
-mod slow_instances;
-mod status;
-mod survivors;
-mod takeover;
 mod ticket;
-mod unprobed;
 mod unsettled;
 mod validation;
+mod wanted;
 
 pub(crate) use call::build_single_call;
-pub(crate) use dependency::{unwanted_services, wants_promotion};
 pub(crate) use healthy_time::min_healthy_ms;
-pub(crate) use instances::{CloneState, Instance, compare_definitions, read_clones};
+pub(crate) use hold::pause::after_failed_move;
 pub(crate) use partial::{LastPlan, Part};
-pub(crate) use pause::after_failed_move;
+pub(crate) use prepare::instances::{CloneState, Instance, compare_definitions, read_clones};
+pub(crate) use prepare::roll_out;
+pub(crate) use prepare::settings::{Settings, settings_at, unmanaged_at};
 pub(crate) use secret_access::{remote_hosts, secret_access};
-pub(crate) use settings::{Settings, settings_at, unmanaged_at};
 pub(crate) use ticket::{frozen_at, possibly_frozen, unverified_ticket_risks};
 pub use validation::Validation;
 pub(crate) use validation::needs_validation;
+pub(crate) use wanted::{unwanted_services, wants_promotion};
 
 use crate::schedule::{Details, Places, Schedule, TargetPlace, Wait, Waits, configured_name};
 use cib::{Cib, ResourceMap};
 use config::{NodeId, NodeMode, ResourceId, Ticket};
+use hold::pause;
 use membership::Quorum;
+use prepare::{configuration, failed_copies, guest, last_choice, status, survivors};
 use scheduler::explain::Obstacle;
 use scheduler::facts::Facts;
 use scheduler::reason::{Reason, ResourceEvent};
@@ -107,9 +95,9 @@ impl Situation<'_> {
             status: status::node_statuses(self),
             tickets: site_tickets(self.cib),
             roll_outs: roll_out_progress(self.cib),
+            last_choices: last_choice::rank_nodes(self.cib),
         };
-        prerequisite::avoid_failed_copies(&mut input, self.cib);
-        last_choice::avoid_nodes(&mut input, self.cib);
+        failed_copies::avoid_failed_copies(&mut input, self.cib);
         input
     }
 }

@@ -130,7 +130,7 @@ fn locations(element: &Element, inner: ConstraintChildren) -> Vec<Location> {
         let score = element.get("score").and_then(word::parse_score).unwrap_or_default();
         if inner.lifetime.is_none() {
             let preference = LocationPreference::Node(LocationScore { node, score });
-            return vec![Location { id, subject, role, discovery, preference }];
+            return vec![Location { id: id.into(), subject, role, discovery, preference }];
         }
         let rule = all_of(vec![name_condition(Comparison::Equal, Some(node))]);
         rules = vec![(LocationRule { rule, score: RuleScore::Score(score) }, None)];
@@ -144,7 +144,7 @@ fn locations(element: &Element, inner: ConstraintChildren) -> Vec<Location> {
             sets.iter_mut().for_each(|set| set.role = None);
         }
         Location {
-            id: id.clone(),
+            id: id.clone().into(),
             subject,
             role: own_role.or(role),
             discovery,

@@ -68,7 +68,8 @@ fn ban_from_remote_nodes(configuration: &mut Configuration, nodes: &RemoteNodes)
     let devices = parts.filter(|it| !nodes.is_empty() && it.agent().is_some_and(AgentRef::is_fencing));
     let hosts = nodes.values().filter_map(|it| it.guest_of.as_deref());
     let bans = devices.map(|it| (it.id.as_str(), "#kind ne cluster")).chain(hosts.map(|id| (id, "#kind eq container")));
-    let bans = bans.map(|(id, rule)| Location::ban_without_probes(format!("{id}-not-on-remote-nodes"), id, rule));
+    let bans =
+        bans.map(|(id, rule)| Location::ban_without_probes(format!("{id}-not-on-remote-nodes").into(), id, rule));
     configuration.constraints.locations.extend(bans);
 }
 

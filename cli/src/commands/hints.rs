@@ -38,8 +38,9 @@ const VALUES: [&str; 5] = ["x", "1", "standby", "enable", "x-1"];
 
 /// Returns the string literals in Rust code, each with its closing quote.
 fn literals(code: &str) -> Vec<String> {
-    let lines =
-        code.lines().map(str::trim_start).filter(|line| !line.starts_with("//") && !line.contains("_CONSTRAINT: &str"));
+    // The names of added constraints only look like commands.
+    let is_variant = |line: &str| line.starts_with(char::is_uppercase) && line.contains(" = \"");
+    let lines = code.lines().map(str::trim_start).filter(|line| !line.starts_with("//") && !is_variant(line));
     let mut code = lines.collect::<Vec<_>>().join("\n");
     for (escape, meaning) in [("\\\\", ""), ("\\\n", ""), ("\\n", "\n"), ("\\\"", "\x01"), ("'\"'", "")] {
         code = code.replace(escape, meaning);

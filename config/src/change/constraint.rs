@@ -11,7 +11,7 @@ use crate::written::Rule;
 
 pub(super) fn add_constraints(constraints: &Constraints, facts: &mut Facts) {
     let Constraints { locations, colocations, orders, tickets } = constraints;
-    locations.iter().filter(|of| of.id != crate::NOT_GIVEN).for_each(|of| add_location(of, facts));
+    locations.iter().filter(|of| of.id != crate::Addition::NotGiven).for_each(|of| add_location(of, facts));
     colocations.iter().for_each(|of| add_colocation(of, facts));
     orders.iter().for_each(|of| add_order(of, facts));
     tickets.iter().for_each(|of| add_ticket(of, facts));

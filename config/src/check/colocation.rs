@@ -254,7 +254,7 @@ fn indirectly_allowed(written: &Configuration) -> BTreeSet<&str> {
     let plain: BTreeSet<&str> = plain.map(|it| it.id.as_str()).collect();
     let mut named: BTreeSet<&str> = BTreeSet::new();
     let mut all = false;
-    for location in written.constraints.locations.iter().filter(|it| it.id != crate::NOT_GIVEN) {
+    for location in written.constraints.locations.iter().filter(|it| it.id != crate::Addition::NotGiven) {
         match (&location.subject, &location.preference) {
             (LocationSubject::Resource(name), LocationPreference::Rule(_)) => _ = named.insert(name),
             (LocationSubject::Resource(name), LocationPreference::Node(_)) if plain.contains(name.as_str()) => {}

@@ -73,7 +73,7 @@ impl Drafts {
         let never = fields.texts("avoid").iter().map(|node| ("avoid", node, Score::NEVER));
         for (word, node, score) in scores.chain(never) {
             let location = Location {
-                id: origin_id(word, node, report),
+                id: origin_id(word, node, report).into(),
                 subject: LocationSubject::Resource(of.to_owned()),
                 role: None,
                 discovery: Discovery::Always,
@@ -176,7 +176,7 @@ fn read_location(table: &Table<'_>, report: &mut Report<'_>) -> Option<Location>
     }
     let preference = read_preference(&fields, table, report)?;
     Some(Location {
-        id: origin_id("[[location]]", table, report),
+        id: origin_id("[[location]]", table, report).into(),
         subject,
         role: role(&fields, "role"),
         discovery: Discovery::parse(fields.choice("discovery")).unwrap_or_default(),

@@ -14,7 +14,7 @@ pub(super) const GUEST_OF: &str = "guest-of";
 pub(super) fn for_guests(nodes: &BTreeMap<NodeId, Node>) -> impl Iterator<Item = Location> {
     nodes.values().filter_map(|node| {
         let (id, rule) = (format!("{GUEST_OF} of {}", node.name), format!("defined {GUEST_OF}"));
-        Some(Location::ban_without_probes(id, node.guest_of.as_ref()?.as_str(), &rule))
+        Some(Location::ban_without_probes(id.into(), node.guest_of.as_ref()?.as_str(), &rule))
     })
 }
 
@@ -23,6 +23,6 @@ pub(super) fn for_built_in(nodes: &BTreeMap<NodeId, Node>, resources: &[Resource
     let needs_member = |part: &&Resource| part.agent().and_then(AgentRef::built_in).is_some_and(|it| it.needs_member);
     let has_remote_node = nodes.values().any(Node::is_remote);
     let tops = resources.iter().filter(|top| has_remote_node && top.with_contents().iter().any(needs_member));
-    tops.map(|it| Location::ban_without_probes(format!("{} needs a member", it.id), &it.id, "#kind ne cluster"))
+    tops.map(|it| Location::ban_without_probes(format!("{} needs a member", it.id).into(), &it.id, "#kind ne cluster"))
         .collect()
 }

@@ -25,8 +25,8 @@ impl Writer {
             !sets.is_empty()
         };
         constraints.locations.retain_mut(|it| match &mut it.subject {
-            LocationSubject::Resource(name) => known("location", &it.id, &[name], &mut Vec::new()),
-            LocationSubject::Sets(sets) => known("location", &it.id, &[], sets),
+            LocationSubject::Resource(name) => known("location", it.id.as_str(), &[name], &mut Vec::new()),
+            LocationSubject::Sets(sets) => known("location", it.id.as_str(), &[], sets),
             LocationSubject::Pattern { .. } => true,
         });
         constraints

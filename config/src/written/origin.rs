@@ -63,7 +63,11 @@ impl Configuration {
     fn identifiers(&mut self) -> Vec<&mut String> {
         let constraints = &mut self.constraints;
         let mut names: Vec<&mut String> = Vec::new();
-        names.extend(constraints.locations.iter_mut().map(|it| &mut it.id));
+        for location in &mut constraints.locations {
+            if let crate::LocationId::Written(name) = &mut location.id {
+                names.push(name);
+            }
+        }
         for colocation in &mut constraints.colocations {
             names.push(&mut colocation.id);
             names.extend(colocation.sets.iter_mut().map(|set| &mut set.id));
@@ -110,7 +114,7 @@ mod tests {
     #[test]
     fn a_constraint_is_named_by_its_word_and_its_place() {
         let mut written = crate::parse(FILE).config.expect("it is a valid file").written;
-        let locations: Vec<String> = written.constraints.locations.iter().map(|it| it.id.clone()).collect();
+        let locations: Vec<String> = written.constraints.locations.iter().map(|it| it.id.to_string()).collect();
         assert_eq!(locations, ["avoid (line 9)", "[[location]] (line 11)"]);
         written.set_file("my (old) shop.toml");
         let with = &written.constraints.colocations[0].id;

@@ -1,5 +1,5 @@
 //! Roll-outs: the instances of a clone get a new definition, or restart, in turns. The state is durable. The DC decides
-//! on each step, in `crm/src/planning/roll_out.rs`.
+//! on each step, in `crm/src/planning/prepare/roll_out.rs`.
 //!
 //! ```text
 //!   New --> Waiting --> Emptying ------> Restarting --> Observing --> Waiting ... --> Ended

@@ -1,7 +1,7 @@
 //! Assignment: the target node and role of each resource instance.
 //!
 //! ```text
-//! initial scores (lists, locations, health, stickiness, failures, tickets)
+//! ranks of last choices -> initial scores (lists, locations, health, stickiness, failures, tickets)
 //!   -> each resource in sequence: first its primaries, then the scores of its dependents, then the best node
 //!   -> instances, promotion
 //!   -> again with restrictions, if that gives a node to one more resource
@@ -15,6 +15,7 @@ mod influence;
 mod initial_scores;
 mod instance;
 mod instance_order;
+pub(crate) mod last_choice;
 pub(crate) mod ledger;
 mod partner;
 mod placements;

@@ -1,7 +1,7 @@
 //! Rates the present placement without stickiness, and proposes moves that may improve it. The caller tries them with
 //! the scheduler. Each accepted move lowers the [`Imbalance`], so a series of moves ends and never leads back.
 
-use crate::constraint::{self, Colocation, Constraints};
+use crate::constraint::{Colocation, Constraints};
 use crate::facts::Facts;
 use crate::facts::options::PlacementStrategy;
 use crate::index::{NodeIx, ResourceIx};
@@ -66,7 +66,7 @@ impl<'f> Balance<'f> {
     /// Reads the placement of a cluster at rest.
     #[must_use]
     pub fn new(facts: &'f Facts<'f>) -> Balance<'f> {
-        let constraints = constraint::resolve(facts);
+        let constraints = crate::assign::last_choice::resolve_with_ranks(facts);
         let mut locations: BTreeMap<ResourceIx, Vec<(NodeIx, Score)>> = BTreeMap::new();
         for it in constraints.locations.iter().filter(|it| it.role.is_none()) {
             locations.entry(it.resource).or_default().extend(&it.nodes);

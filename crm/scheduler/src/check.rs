@@ -14,7 +14,7 @@ use crate::facts::{self, Facts};
 use crate::index::ResourceIx;
 use crate::loss::simulate_until_idle;
 use crate::outcome::Outcome;
-use crate::reason::describe_constraint;
+use crate::reason::describe_location;
 use crate::role::Role;
 use crate::situation::Situation;
 use crate::word::without_instance_number as base;
@@ -117,7 +117,7 @@ fn find_unmet_locations(rest: &Situation, found: &mut Vec<String>) {
             explain(rest, name, Some(node)).ok().and_then(forbidding_reason).map(|words| format!(": {words}"));
         found.push(format!(
             "{name} must run on {node} according to {}, but runs on {} even with all nodes online{}",
-            describe_constraint("location constraint", &location.id),
+            describe_location(&location.id),
             facts[places[0]].name,
             against.unwrap_or_default()
         ));

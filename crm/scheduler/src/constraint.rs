@@ -2,6 +2,7 @@
 
 mod circle;
 pub(crate) mod colocation;
+pub mod dependency;
 pub(crate) mod location;
 mod mirror;
 pub(crate) mod name;
@@ -38,8 +39,8 @@ pub struct Constraints {
 /// Effect of a location constraint on one resource.
 #[derive(Clone, Debug)]
 pub struct Location {
-    /// Id of the constraint in the configuration.
-    pub id: String,
+    /// Origin of the constraint.
+    pub id: config::LocationId,
     /// Constrained resource.
     pub resource: ResourceIx,
     /// Role that the constraint applies to; `None` for any role.

@@ -18,7 +18,7 @@ mod words;
 use crate::assign::ledger::{ScoreCause, ScoreChange};
 use crate::assign::score::{ABSENT, MANDATORY, NEVER, to_score};
 use crate::assign::{self, Assignment};
-use crate::constraint::{self, Constraints};
+use crate::constraint::Constraints;
 use crate::facts::{self, Facts, NameTarget};
 use crate::graph::Graph;
 use crate::index::{NodeIx, ResourceIx};
@@ -78,6 +78,9 @@ pub struct Obstacle {
     /// Other resource that must be fixed first, if any.
     #[serde(skip)]
     pub behind: Option<String>,
+    /// Resource that this one depends on, if the obstacle comes from there.
+    #[serde(skip)]
+    next: Option<String>,
 }
 
 /// Command that can remove an obstacle.
@@ -92,7 +95,7 @@ pub struct Remedy {
 impl Obstacle {
     /// Creates an obstacle without details or remedies.
     fn of(because: String) -> Obstacle {
-        Obstacle { because, each: Vec::new(), remedies: Vec::new(), behind: None }
+        Obstacle { because, each: Vec::new(), remedies: Vec::new(), behind: None, next: None }
     }
 
     /// Converts the obstacle of `first` into that of a resource that depends on `first`.
@@ -104,6 +107,7 @@ impl Obstacle {
             each,
             remedies: self.remedies,
             behind: Some(self.behind.unwrap_or_else(|| first.to_string())),
+            next: Some(first.to_owned()),
         }
     }
 
@@ -116,8 +120,7 @@ impl Obstacle {
     /// its own message.
     #[must_use]
     pub fn short_line(&self, listed: &[&str]) -> String {
-        let next = self.each.first().and_then(|line| Some(line.split_once(": ")?.0));
-        let known = self.behind.as_deref().into_iter().chain(next).any(|name| listed.contains(&name));
+        let known = self.behind.iter().chain(&self.next).any(|name| listed.contains(&name.as_str()));
         if known { self.because.clone() } else { self.line() }
     }
 
@@ -205,7 +208,7 @@ pub fn explain(situation: &Situation, resource: &str, node: Option<&str>) -> Res
         found.ok_or_else(|| unknown_name_message("node", name, names()))
     };
     let only = node.map(node_named).transpose()?;
-    let constraints = constraint::resolve(&facts);
+    let constraints = assign::last_choice::resolve_with_ranks(&facts);
     let (facts, constraints, assignment, plan) = assign_and_plan(facts, constraints, std::slice::from_ref(&asked));
     let view = Explainer { facts: &facts, constraints: &constraints, assignment: &assignment, graph: &plan.graph };
     let parts = requested_primitives(&facts, &asked).into_iter().map(|part| view.explain_part(part, only)).collect();
@@ -232,7 +235,7 @@ fn evaluate_resources(
     look: impl Fn(&Explainer<'_, '_>, &[ResourceIx]) -> Option<Obstacle>,
 ) -> Vec<Option<Obstacle>> {
     let facts = facts::read(situation);
-    let constraints = constraint::resolve(&facts);
+    let constraints = assign::last_choice::resolve_with_ranks(&facts);
     let asked: Vec<Vec<ResourceIx>> =
         resources.iter().map(|name| find_resources(&facts, name).unwrap_or_default()).collect();
     let (facts, constraints, assignment, plan) = assign_and_plan(facts, constraints, &asked);
@@ -402,7 +405,7 @@ impl Explainer<'_, '_> {
 
     fn new_reason(&self, cause: &ScoreCause, score: i32, words: String) -> ScoreReason {
         let (kind, constraint): (&str, &str) = match *cause {
-            ScoreCause::Location(at) => ("location", &self.constraints.locations[at].id),
+            ScoreCause::Location(at) => ("location", self.constraints.locations[at].id.as_str()),
             ScoreCause::Follows(at, _) | ScoreCause::Influence(at) => {
                 ("colocation", self.constraints.colocations.get(at as usize).map_or("", |it| &it.id))
             }

@@ -61,7 +61,7 @@ pub fn plan_facts(facts: &facts::Facts<'_>) -> Schedule {
 /// Like [`plan_facts`], and also returns the assignment that the plan implements.
 #[must_use]
 pub(crate) fn plan_with_assignment(facts: &facts::Facts<'_>) -> (Schedule, assign::Assignment) {
-    let constraints = constraint::resolve(facts);
+    let constraints = assign::last_choice::resolve_with_ranks(facts);
     let assignment = assign::assign(facts, &constraints);
     let schedule = plan_assignment(facts, &constraints, &assignment);
     let steady = look_ahead::find_steady_plan(facts, &constraints, &assignment, &schedule);

@@ -5,6 +5,7 @@ mod words;
 use crate::role::Role;
 use crate::situation::Origin;
 use config::OperationName;
+use config::{Addition, LocationId};
 
 /// Reason for a decision about a resource or node, which the text of most reasons calls "it".
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -174,15 +175,15 @@ pub enum Reason {
     Forbidden {
         /// Name of the node.
         node: String,
-        /// Name of the constraint.
-        constraint: String,
+        /// Origin of the constraint.
+        constraint: LocationId,
     },
     /// A location constraint forbids promotion on a node.
     PromotionForbidden {
         /// Name of the node.
         node: String,
-        /// Name of the constraint.
-        constraint: String,
+        /// Origin of the constraint.
+        constraint: LocationId,
     },
     /// The named node has not been seen since the cluster started (`startup-fencing`).
     Unseen(String),
@@ -294,48 +295,24 @@ impl Reason {
     }
 }
 
-/// Name of the location constraint that represents an operator's `paceline resource move`.
-pub const MOVE_CONSTRAINT: &str = "paceline resource move";
-
-/// Name of the location constraint that represents an operator's `paceline resource ban`.
-pub const BAN_CONSTRAINT: &str = "paceline resource ban";
-
-/// Name of the location constraints for the present move of `paceline resource rebalance`.
-pub const REBALANCE_CONSTRAINT: &str = "paceline resource rebalance";
-
-/// Name of the location constraint that bans the promotion of an outdated DRBD copy.
-pub const OUTDATED_CONSTRAINT: &str = "paceline drbd fence-peer";
-
-/// Name of the location constraint that bans resources from a node whose watchdog is not armed.
-pub const UNARMED_CONSTRAINT: &str = "paceline watchdog";
-
-/// Name of the location constraint that keeps dependents away from an instance that a roll-out restarts.
-pub const ROLL_OUT_CONSTRAINT: &str = "paceline roll-out";
-
-/// Name of the location constraint that bans resources from a node that was lost repeatedly or cannot be fenced.
-pub const UNSTABLE_CONSTRAINT: &str = "paceline unstable node";
-
-/// Name of the location constraint that bans a resource from a node where it keeps failing, while another one works.
-pub const FAILING_CONSTRAINT: &str = "paceline failing service";
-
-/// Name of the location constraint and of the set of options that keep the resources of a running job on their node.
-pub const JOB_CONSTRAINT: &str = "paceline job";
-
-/// Name of the location constraint that keeps a resource away from a failed, unmanaged copy of one that it needs.
-pub const PREREQUISITE_CONSTRAINT: &str = "paceline failed prerequisite";
-
 /// Describes a constraint: by its section and line in the cluster file, or else by its name.
 pub(crate) fn describe_constraint(what: &str, name: &str) -> String {
-    match Origin::parse(name) {
-        Some(origin) => origin.to_string(),
-        None if [MOVE_CONSTRAINT, BAN_CONSTRAINT, REBALANCE_CONSTRAINT].contains(&name) => format!("`{name}`"),
-        None if name == OUTDATED_CONSTRAINT => "its outdated copy of the disk".to_owned(),
-        None if name == UNARMED_CONSTRAINT => "a watchdog that is not armed".to_owned(),
-        None if name == PREREQUISITE_CONSTRAINT => "the failure of a resource that it needs".to_owned(),
-        None if name == FAILING_CONSTRAINT => "a crash loop or a failed start".to_owned(),
-        None if name == JOB_CONSTRAINT => "a running job".to_owned(),
-        None if name == ROLL_OUT_CONSTRAINT => "a roll-out".to_owned(),
-        None if name == UNSTABLE_CONSTRAINT => "the repeated loss of the node, or a doubt about its fencing".to_owned(),
-        None => format!("{what} {name}"),
-    }
+    Origin::parse(name).map_or_else(|| format!("{what} {name}"), |origin| origin.to_string())
+}
+
+/// Describes a location constraint, which paceline may have added.
+pub(crate) fn describe_location(id: &LocationId) -> String {
+    let LocationId::Added(reason) = id else { return describe_constraint("location constraint", id.as_str()) };
+    let text = match reason {
+        Addition::Move | Addition::Ban | Addition::Rebalance => return format!("`{id}`"),
+        Addition::NotGiven => return format!("location constraint {id}"),
+        Addition::OutdatedCopy => "its outdated copy of the disk",
+        Addition::Unarmed => "a watchdog that is not armed",
+        Addition::FailedPrerequisite => "the failure of a resource that it needs",
+        Addition::Failing => "a crash loop or a failed start",
+        Addition::Job => "a running job",
+        Addition::RollOut => "a roll-out",
+        Addition::UnstableNode => "the repeated loss of the node, or a doubt about its fencing",
+    };
+    text.to_owned()
 }

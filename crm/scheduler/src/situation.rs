@@ -5,6 +5,7 @@
 //! Pacemaker CIB in XML (package `import`). It is serializable, so that it can be saved and replayed.
 
 mod history;
+mod last_choice;
 mod node;
 mod roll_out;
 
@@ -15,6 +16,7 @@ pub use config::{
     TicketConstraint,
 };
 pub use history::{OperationHistory, OperationStatus, ResourceHistory, Restart, operation_named, sort_operations};
+pub use last_choice::{LastChoices, RankedFailure};
 pub use node::{FailureRecord, NodeStatus, Presence, Ticket};
 pub use roll_out::{InstanceId, RollOutProgress, ServiceDefinition};
 
@@ -40,6 +42,9 @@ pub struct Situation {
     /// Progress of roll-outs, by the names of the primitives in their clones.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub roll_outs: BTreeMap<String, RollOutProgress>,
+    /// Nodes that resources avoid if they can.
+    #[serde(default, skip_serializing_if = "LastChoices::is_empty")]
+    pub last_choices: LastChoices,
 }
 
 impl Situation {

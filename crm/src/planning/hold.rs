@@ -1,13 +1,22 @@
-//! Decides which planned actions must wait, together with all actions that depend on them. [`Wait`] lists the reasons.
+//! Rules that hold back planned actions: until another action of the plan has ended, or until a later plan. They never
+//! change where resources run. An action waits together with all that depend on it, and [`Wait`] lists the reasons.
 
-use super::dependency::{dependencies, reachable};
-use super::prerequisite::{failed_prerequisites, waits_for_prerequisite, with_last_failures};
-use super::takeover::{Takeovers, operations};
-use super::{Situation, jobs, pause, unprobed};
+pub(super) mod edge;
+pub(super) mod guest_stop;
+mod jobs;
+pub(super) mod pause;
+pub(super) mod prerequisite;
+pub(super) mod slow_instances;
+pub(super) mod takeover;
+mod unprobed;
+
+use super::Situation;
 use crate::schedule::{ActionKind, Wait, Waits, configured_name, performed};
 use cib::{Cib, History, NodeState};
 use config::{AgentRef, NodeId, OperationName, ResourceId, secrets_named};
+use prerequisite::{failed_prerequisites, waits_for_prerequisite, with_last_failures};
 use resource_agents::Operation;
+use scheduler::constraint::dependency::{dependencies, reachable};
 use scheduler::cut::{add_consequences, healthy_on};
 use scheduler::facts::Facts;
 use scheduler::index::ResourceIx;
@@ -15,6 +24,7 @@ use scheduler::reason::{Reason, ResourceEvent};
 use scheduler::{pending, schedule as answer};
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
+use takeover::{Takeovers, operations};
 
 /// Returns the indices of the actions that must wait, and the reasons.
 pub(super) fn find_held_actions<'k>(
@@ -258,7 +268,8 @@ fn waits_for_disks(situation: &Situation<'_>, kind: &ActionKind) -> Option<Wait>
 fn waits_for_recovery(Situation { cib, quorum, .. }: &Situation<'_>, kind: &ActionKind) -> Option<Wait> {
     let Operation { resource, node, .. } = performed(kind).filter(|it| it.meta.contains_key("notify_start_uname"))?;
     let is_booting = !quorum.quorate && !cib.status.had_quorum && !cib.status.nodes.get(node)?.leaving;
-    let waits = is_booting && super::configuration::is_crashed_standby(cib, resource, cib.history(node, resource)?);
+    let waits =
+        is_booting && super::prepare::configuration::is_crashed_standby(cib, resource, cib.history(node, resource)?);
     waits.then(|| Wait::CrashedStandby(resource.clone(), node.clone()))
 }
 

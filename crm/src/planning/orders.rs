@@ -6,9 +6,10 @@
 //! The last step adds probes, which cannot violate a rule.
 
 use super::call::CallBuilder;
-use super::edge::add_order;
-use super::takeover::{Takeovers, operations};
-use super::{Situation, hold, slow_instances};
+use super::hold::edge::add_order;
+use super::hold::slow_instances;
+use super::hold::takeover::{Takeovers, operations};
+use super::{Situation, hold};
 use crate::schedule::{Action, ActionId, ActionKind, Graph, Waits, configured_name, performed};
 use cib::{Cib, History, NodeState};
 use config::{NodeId, OperationName};
@@ -47,7 +48,7 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
         add_order(actions, &[stop], sent);
     }
     let takeovers = Takeovers::find(situation.cib, facts, &kinds, actions);
-    super::guest::add_orders(situation.cib, actions);
+    hold::guest_stop::add_orders(situation.cib, actions);
     takeovers.add_orders(&kinds, actions);
     slow_instances::remove_orders(facts, &passed, actions);
 

@@ -3,7 +3,7 @@
 //!
 //! Results of operations do not count, because a remote node can invent them.
 
-use super::settings::{Settings, settings_at};
+use super::prepare::settings::{Settings, settings_at};
 use cib::Cib;
 use config::{Discovery, NodeId, ResourceId, Role, Score, SecretId, secrets_in_sets, secrets_named};
 use scheduler::constraint::{Constraints, Location};

@@ -1,7 +1,7 @@
 //! Finds what a plan leaves unsettled. All other resources are at rest: only a change of their own component, or of the
 //! whole cluster, can cause an action for them. See [`super::partial`].
 
-use super::takeover::is_old;
+use super::hold::takeover::is_old;
 use crate::schedule::Schedule;
 use cib::Cib;
 use config::{ResourceId, Scope};

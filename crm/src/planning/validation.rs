@@ -5,7 +5,6 @@
 //! and that already runs everything that the resource depends on.
 
 use super::call::CallBuilder;
-use super::dependency::{dependencies, reachable};
 use super::{Situation, placement};
 use crate::preview::trial::Trial;
 use api::{HostReport, join_names};
@@ -14,6 +13,7 @@ use config::written::{AttributeSet, Resource};
 use config::{AgentRef, Config, NodeId, OperationName, ResourceId};
 use membership::Quorum;
 use resource_agents::Operation;
+use scheduler::constraint::dependency::{needs, reachable};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Agent of a primitive, and the parameters of its clone, its group and itself.
@@ -100,9 +100,7 @@ impl Validation {
             return;
         }
         let places = placement(&scheduler::plan_facts(&facts));
-        // With the roles swapped, the search finds what a resource depends on.
-        let mut needs = dependencies(&facts, &scheduler::constraint::resolve(&facts));
-        needs.iter_mut().for_each(|it| std::mem::swap(&mut it.primary, &mut it.dependent));
+        let needs = needs(&facts, &scheduler::constraint::resolve(&facts));
         for (resource, why) in rejected {
             let Some((name, _)) = config.resources.get_key_value(resource.base_name()) else { continue };
             let at = instances[name];

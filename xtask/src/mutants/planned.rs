@@ -2,7 +2,7 @@
 
 use super::{Mutant, mutant};
 
-const ROLL_OUT: &str = "planning/roll_out.rs";
+const ROLL_OUT: &str = "planning/prepare/roll_out.rs";
 
 /// All mutants. Their files are relative to `crm/src`.
 pub(super) const MUTANTS: &[Mutant] = &[
@@ -20,6 +20,6 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "it.is_promoted && false",
     ),
     mutant("a roll-out does not wait for jobs", ROLL_OUT, "match jobs.first().cloned()", "match None"),
-    mutant("a roll-out does not move dependents", "planning/instances.rs", "it.is_local &&", "false &&"),
+    mutant("a roll-out does not move dependents", "planning/prepare/instances.rs", "it.is_local &&", "false &&"),
     mutant("a roll-out does not observe", ROLL_OUT, "self.clone.min_healthy_ms", "0"),
 ];

@@ -292,12 +292,12 @@ pub(super) const RULES: &[Rule] = &[
     },
     Rule {
         name: "takeover: a start does not wait for the old service",
-        patches: &[("crm/src/planning/takeover.rs", "|it| waits &&", "|it| !OFF && waits &&")],
+        patches: &[("crm/src/planning/hold/takeover.rs", "|it| waits &&", "|it| !OFF && waits &&")],
         detector: Detector::Test("a_service_stops_before_another"),
     },
     Rule {
         name: "takeover: a clone loses a service that it still runs",
-        patches: &[("crm/src/planning/takeover.rs", "(..) => is_equal,", "(..) => !OFF && is_equal,")],
+        patches: &[("crm/src/planning/hold/takeover.rs", "(..) => is_equal,", "(..) => !OFF && is_equal,")],
         detector: Detector::Test("the_definition_of_a_clone_passes"),
     },
     Rule {

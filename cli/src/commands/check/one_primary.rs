@@ -80,7 +80,7 @@ impl<'a> Database<'a> {
     /// Returns constraints that prevent its promotion.
     fn bans(&self, config: &Config) -> Vec<Location> {
         let ban = |node: &config::NodeId| Location {
-            id: format!("{}-lacks-writes", self.name),
+            id: format!("{}-lacks-writes", self.name).into(),
             subject: LocationSubject::Resource(self.clone.to_owned()),
             role: Some(Role::Promoted),
             discovery: config::Discovery::Always,

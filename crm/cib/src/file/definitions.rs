@@ -261,7 +261,7 @@ impl Definitions {
     pub fn may_skip_probe(&self, resource: &ResourceId, node: &NodeId) -> bool {
         let around = self.enclosing_chain(resource.base_name());
         let is_uncertain = |it: &&Location| {
-            it.rule().is_some() && it.id != config::NOT_GIVEN || !certainly_applies(&it.subject, &around)
+            it.rule().is_some() && it.id != config::Addition::NotGiven || !certainly_applies(&it.subject, &around)
         };
         !self.is_probed(resource, node) || self.discovery_limits(&around).iter().any(is_uncertain)
     }

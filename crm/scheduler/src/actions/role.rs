@@ -314,7 +314,7 @@ fn ban_reason(plan: &Plan<'_, '_>, resource: ResourceIx, node: NodeIx) -> Option
 }
 
 /// Returns the id of the location constraint that bans a resource, or one that contains it, from a node in this role.
-fn find_ban(plan: &Plan<'_, '_>, resource: ResourceIx, node: NodeIx, role: Option<Role>) -> Option<String> {
+fn find_ban(plan: &Plan<'_, '_>, resource: ResourceIx, node: NodeIx, role: Option<Role>) -> Option<config::LocationId> {
     let around = with_parents(plan, resource);
     let forbids = |worth: &(NodeIx, Score)| worth.0 == node && worth.1.is_never();
     let location = plan.constraints.locations.iter().find(|location| {

@@ -70,7 +70,7 @@ impl Draft<'_> {
                 continue;
             }
             let location = Location {
-                id: "node-health".to_string(),
+                id: "node-health".to_string().into(),
                 resource: ResourceIx(0),
                 role: None,
                 nodes: vec![(node, score)],

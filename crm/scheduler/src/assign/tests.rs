@@ -46,7 +46,7 @@ impl World {
 
     fn location(mut self, resource: &str, node: &str, score: i64, role: Option<Role>) -> World {
         self.0.constraints.locations.push(Location {
-            id: format!("{resource}-on-{node}"),
+            id: format!("{resource}-on-{node}").into(),
             subject: LocationSubject::Resource(resource.into()),
             role,
             discovery: Discovery::Always,

@@ -1,7 +1,7 @@
 //! Finds rules that can never match, because of a past or invalid time or a contradiction, and patterns that no
 //! resource matches.
 
-use crate::reason::describe_constraint;
+use crate::reason::{describe_constraint, describe_location};
 use crate::rule::date;
 use crate::situation::{Combine, Comparison, Condition, DateTest, LocationSubject, Rule, Situation, ValueSource};
 use crate::word;
@@ -15,13 +15,10 @@ pub(super) fn find_unmatchable_rules(started: &Situation, found: &mut Vec<String
             && configuration.resources.iter().all(|top| word::matches(expression, &top.id) == *negated)
         {
             let about = if *negated { "every resource matches" } else { "no resource matches" };
-            found.push(format!(
-                "{} has no effect: {about} {expression}",
-                describe_constraint("location constraint", &location.id)
-            ));
+            found.push(format!("{} has no effect: {about} {expression}", describe_location(&location.id)));
         }
         if let Some(why) = location.rule().and_then(|rule| rule_problem(rule, started.now_ms)) {
-            let constraint = describe_constraint("location constraint", &location.id);
+            let constraint = describe_location(&location.id);
             found.push(format!("the rule of {constraint} can never match: {why}"));
         }
     }

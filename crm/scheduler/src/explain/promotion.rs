@@ -4,8 +4,9 @@ use super::{Explainer, Obstacle, PromotionEvaluation, Remedy};
 use crate::assign::ledger::{ScoreCause, ScoreChange};
 use crate::assign::score::{MANDATORY, NEVER};
 use crate::index::{NodeIx, ResourceIx};
-use crate::reason::{BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, describe_constraint};
+use crate::reason::describe_location;
 use crate::role::Role;
+use config::Addition;
 
 impl Explainer<'_, '_> {
     /// Returns the nodes on which instances of this clone, or of the resource's clone, will be promoted.
@@ -85,6 +86,7 @@ impl Explainer<'_, '_> {
             each: ways.chain(unusable).collect(),
             remedies: super::block::distinct_remedies(remedies.into_iter()),
             behind: Some(name.clone()),
+            next: None,
         })
     }
 
@@ -161,10 +163,7 @@ impl Explainer<'_, '_> {
                     entry if entry.after < entry.before => "discourages",
                     _ => "favors",
                 };
-                format!(
-                    "{} {verb} its promotion",
-                    describe_constraint("location constraint", &self.constraints.locations[*at].id)
-                )
+                format!("{} {verb} its promotion", describe_location(&self.constraints.locations[*at].id))
             }
             ScoreCause::Ticket(_) => format!("to be promoted {}", self.describe_entry(entry)),
             ScoreCause::Follows(..) => format!("promoted, {}", self.describe_entry(entry)),
@@ -200,10 +199,11 @@ impl Explainer<'_, '_> {
                     Some(Remedy::new(command, "shows the promotion scores that agents set there (`master-...`)"))
                 }
                 ScoreCause::Location(at)
-                    if ![MOVE_CONSTRAINT, BAN_CONSTRAINT, OUTDATED_CONSTRAINT]
-                        .contains(&&*self.constraints.locations[*at].id) =>
+                    if [Addition::Move, Addition::Ban, Addition::OutdatedCopy]
+                        .iter()
+                        .all(|it| self.constraints.locations[*at].id != *it) =>
                 {
-                    let name = describe_constraint("location constraint", &self.constraints.locations[*at].id);
+                    let name = describe_location(&self.constraints.locations[*at].id);
                     Some(self.edit_cluster_file(&format!(
                         "{name} is changed or removed; ONLY if the promoted instance has the latest data: changes that it \
                          lacks would be lost"

@@ -3,13 +3,11 @@
 use super::words::format_time;
 use super::{Explainer, Explanation, Remedy};
 use crate::assign::ledger::{ScoreCause, ScoreChange};
+use crate::constraint::Location;
 use crate::index::ResourceIx;
-use crate::reason::{
-    BAN_CONSTRAINT, FAILING_CONSTRAINT, JOB_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, REBALANCE_CONSTRAINT,
-    ROLL_OUT_CONSTRAINT, Reason, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT, describe_constraint,
-};
+use crate::reason::{Reason, describe_constraint, describe_location};
 use crate::role::Role;
-use config::Score;
+use config::{Addition, LocationId, Score};
 
 /// Command that applies a changed cluster file whose name is not known yet.
 const APPLY_COMMAND: &str = "paceline apply FILE";
@@ -91,40 +89,7 @@ impl Explainer<'_, '_> {
                 Some(Remedy::new(format!("paceline resource cleanup {} --on {node}", without_number(resource)), effect))
             }
             ScoreCause::TargetRole => Some(self.enable_resource(entry.resource)),
-            ScoreCause::Location(at)
-                if [MOVE_CONSTRAINT, BAN_CONSTRAINT].contains(&&*self.constraints.locations[*at].id) =>
-            {
-                let moved = &self.facts[self.constraints.locations[*at].resource].base;
-                Some(Remedy::new(format!("paceline resource clear {moved}"), "lets the cluster place it again"))
-            }
-            ScoreCause::Location(at) if self.constraints.locations[*at].id == OUTDATED_CONSTRAINT => {
-                Some(Remedy::new("drbdadm status".to_owned(), "shows the resync, after which it can be promoted"))
-            }
-            ScoreCause::Location(at) if self.constraints.locations[*at].id == UNARMED_CONSTRAINT => {
-                Some(Remedy::new("journalctl -u pacelined".to_owned(), "shows on that node why it is not armed"))
-            }
-            ScoreCause::Location(at) if self.constraints.locations[*at].id == ROLL_OUT_CONSTRAINT => {
-                Some(Remedy::new("paceline status".to_owned(), "shows what the roll-out waits for"))
-            }
-            ScoreCause::Location(at) if self.constraints.locations[*at].id == REBALANCE_CONSTRAINT => {
-                Some(Remedy::new("paceline resource rebalance --cancel".to_owned(), "ends the rebalance"))
-            }
-            ScoreCause::Location(at) if self.constraints.locations[*at].id == UNSTABLE_CONSTRAINT => {
-                Some(Remedy::new("paceline status".to_owned(), "shows the problem of that node, and how to end it"))
-            }
-            ScoreCause::Location(at) if self.constraints.locations[*at].id == FAILING_CONSTRAINT => {
-                self.remedy_for(&ScoreChange { cause: ScoreCause::Ban(Reason::Failed), ..entry.clone() })
-            }
-            ScoreCause::Location(at) if self.constraints.locations[*at].id == JOB_CONSTRAINT => None,
-            ScoreCause::Location(at) if self.constraints.locations[*at].id == config::NOT_GIVEN => {
-                let (resource, node) =
-                    (&self.facts[self.constraints.locations[*at].resource].base, &self.facts[entry.node].name);
-                let command = format!("paceline constraint location {resource} prefers {node}=0");
-                Some(Remedy::new(command, "gives it to that node, with its secrets"))
-            }
-            ScoreCause::Location(at) => {
-                Some(self.edit_constraint("location constraint", &self.constraints.locations[*at].id))
-            }
+            ScoreCause::Location(at) => self.remedy_for_location(entry, &self.constraints.locations[*at]),
             ScoreCause::Follows(at, _) => {
                 let of = &self.constraints.colocations[*at as usize];
                 let with_promoted = of.primary_role == Some(Role::Promoted) && of.score > Score::ZERO;
@@ -168,6 +133,32 @@ impl Explainer<'_, '_> {
             }
             _ => None,
         }
+    }
+
+    fn remedy_for_location(&self, entry: &ScoreChange, location: &Location) -> Option<Remedy> {
+        let (resource, node) = (&self.facts[location.resource].base, &self.facts[entry.node].name);
+        let edit = || self.edit_cluster_file(&format!("{} is changed or removed", describe_location(&location.id)));
+        let LocationId::Added(reason) = location.id else { return Some(edit()) };
+        let (command, effect) = match reason {
+            Addition::Move | Addition::Ban => {
+                (&*format!("paceline resource clear {resource}"), "lets the cluster place it again")
+            }
+            Addition::OutdatedCopy => ("drbdadm status", "shows the resync, after which it can be promoted"),
+            Addition::Unarmed => ("journalctl -u pacelined", "shows on that node why it is not armed"),
+            Addition::RollOut => ("paceline status", "shows what the roll-out waits for"),
+            Addition::Rebalance => ("paceline resource rebalance --cancel", "ends the rebalance"),
+            Addition::UnstableNode => ("paceline status", "shows the problem of that node, and how to end it"),
+            Addition::FailedPrerequisite => ("paceline status", "shows that failure, and how to end it"),
+            Addition::NotGiven => (
+                &*format!("paceline constraint location {resource} prefers {node}=0"),
+                "gives it to that node, with its secrets",
+            ),
+            Addition::Failing => {
+                return self.remedy_for(&ScoreChange { cause: ScoreCause::Ban(Reason::Failed), ..entry.clone() });
+            }
+            Addition::Job => return None,
+        };
+        Some(Remedy::new(command.to_owned(), effect))
     }
 
     /// Returns how long the cause of a score change forbids the node (`until ...`, `while ...`), if known.

@@ -5,7 +5,7 @@ use crate::assign::ledger::{ScoreCause, ScoreChange};
 use crate::assign::score::NEVER;
 use crate::constraint::Colocation;
 use crate::index::{NodeIx, ResourceIx};
-use crate::reason::{JOB_CONSTRAINT, describe_constraint};
+use crate::reason::{describe_constraint, describe_location};
 use crate::role::Role;
 use crate::rule::date;
 use crate::situation::LocationSubject;
@@ -73,13 +73,13 @@ impl Explainer<'_, '_> {
     fn stays_for_job(&self, resource: ResourceIx) -> bool {
         let name = self.facts[resource].base.split(':').next().unwrap_or_default();
         let around = self.facts.situation.configuration.chain(name).unwrap_or_default();
-        around.iter().flat_map(|it| &it.meta).any(|set| set.id == JOB_CONSTRAINT)
+        around.iter().flat_map(|it| &it.meta).any(|set| set.id == config::Addition::Job.as_str())
     }
 
     /// Returns the tag that a location constraint applies to, if any.
-    fn tag_of(&self, id: &str) -> Option<&str> {
+    fn tag_of(&self, id: &config::LocationId) -> Option<&str> {
         let configuration = &self.facts.situation.configuration;
-        let written = configuration.constraints.locations.iter().find(|location| location.id == id)?;
+        let written = configuration.constraints.locations.iter().find(|location| location.id == *id)?;
         let LocationSubject::Resource(named) = &written.subject else { return None };
         configuration.tags.iter().find(|tag| tag.id == *named).map(|tag| tag.id.as_str())
     }
@@ -98,7 +98,7 @@ impl Explainer<'_, '_> {
         };
         let role = location.role.map(|role| format!(" in the {role} role")).unwrap_or_default();
         let tag = self.tag_of(&location.id).map(|tag| format!(", which names the tag {tag},")).unwrap_or_default();
-        format!("{}{tag} {verb} {whom}{whole}{role}", describe_constraint("location constraint", &location.id))
+        format!("{}{tag} {verb} {whom}{whole}{role}", describe_location(&location.id))
     }
 
     fn describe_failures(&self, resource: ResourceIx, node: NodeIx, count: i64, threshold: i64) -> String {

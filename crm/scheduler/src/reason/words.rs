@@ -1,6 +1,6 @@
 //! Text for reasons. No program parses these sentences: code uses the enum instead.
 
-use super::{NodeTrouble, Reason, ResourceEvent, describe_constraint};
+use super::{NodeTrouble, Reason, ResourceEvent, describe_constraint, describe_location};
 use crate::role::Role;
 use std::fmt;
 
@@ -56,14 +56,10 @@ impl fmt::Display for Reason {
             }
             Reason::Unknown { resource, node } => return write!(f, "the state of {resource} on {node} is unknown"),
             Reason::Forbidden { node, constraint } => {
-                return write!(f, "{} forbids {node}", describe_constraint("location constraint", constraint));
+                return write!(f, "{} forbids {node}", describe_location(constraint));
             }
             Reason::PromotionForbidden { node, constraint } => {
-                return write!(
-                    f,
-                    "{} forbids its promotion on {node}",
-                    describe_constraint("location constraint", constraint)
-                );
+                return write!(f, "{} forbids its promotion on {node}", describe_location(constraint));
             }
             Reason::NoPartner(first) => {
                 return write!(

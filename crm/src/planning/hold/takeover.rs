@@ -5,7 +5,7 @@
 //! checks and starts of each [new](Cib::is_new) resource wait for the stops of old services.
 
 use super::edge::add_order;
-use super::hold::waits_for_secret;
+use crate::planning::hold::waits_for_secret;
 use crate::schedule::{ActionKind, Wait, configured_name, performed};
 use cib::{Activity, Cib, Definition, History};
 use config::{NodeId, OperationName, ResourceId};
@@ -44,13 +44,13 @@ impl OldService {
 }
 
 /// Old services, as long as a plan probes or starts a new resource.
-pub(super) struct Takeovers<'c> {
+pub(in crate::planning) struct Takeovers<'c> {
     cib: &'c Cib,
     services: Vec<OldService>,
 }
 
 impl<'c> Takeovers<'c> {
-    pub(super) fn find(
+    pub(in crate::planning) fn find(
         cib: &'c Cib,
         facts: &Facts<'_>,
         kinds: &[Result<ActionKind, String>],
@@ -116,7 +116,11 @@ impl<'c> Takeovers<'c> {
     }
 
     /// Orders probes and starts after the planned stops. These stops no longer wait for such probes.
-    pub(super) fn add_orders(&self, kinds: &[Result<ActionKind, String>], actions: &mut [ScheduledAction]) {
+    pub(in crate::planning) fn add_orders(
+        &self,
+        kinds: &[Result<ActionKind, String>],
+        actions: &mut [ScheduledAction],
+    ) {
         let planned = |it: &OldService| it.stop;
         let waits = operations(kinds).map(|(at, it)| (at, it, Vec::from_iter(self.awaited_by(it).filter_map(planned))));
         let waits = Vec::from_iter(waits.filter(|(.., stops)| !stops.is_empty()));
@@ -138,7 +142,7 @@ impl<'c> Takeovers<'c> {
     }
 
     /// Returns a warning for each resource whose wait may last until an operator acts.
-    pub(super) fn warnings(&self, kinds: &[Result<ActionKind, String>]) -> BTreeSet<String> {
+    pub(in crate::planning) fn warnings(&self, kinds: &[Result<ActionKind, String>]) -> BTreeSet<String> {
         let warning = |(_, new): (usize, &Operation)| {
             Some(format!("{} cannot start: {}", new.resource.base_name(), self.obstacle(new)?))
         };
@@ -146,13 +150,19 @@ impl<'c> Takeovers<'c> {
     }
 
     /// Returns a reason to wait if this action must follow a stop that is not in the plan.
-    pub(super) fn waits_for_stop(&self, kind: &ActionKind) -> Option<Wait> {
+    pub(in crate::planning) fn waits_for_stop(&self, kind: &ActionKind) -> Option<Wait> {
         self.awaited_by(performed(kind)?).find(|it| it.stop.is_none()).map(|it| it.wait.clone())
     }
 }
 
 /// Returns `true` if the cluster file no longer gives this definition to an instance.
-pub(super) fn is_old(cib: &Cib, facts: &Facts<'_>, node: &NodeId, id: &ResourceId, started: &Definition) -> bool {
+pub(in crate::planning) fn is_old(
+    cib: &Cib,
+    facts: &Facts<'_>,
+    node: &NodeId,
+    id: &ResourceId,
+    started: &Definition,
+) -> bool {
     let place = facts.resource_named(id.as_str()).zip(facts.node_named(node.as_str()));
     cib.config.resources.get(id.base_name()) != Some(&started.agent)
         || place.is_some_and(|(at, on)| digest::parameters(facts, at, on, "start", 0) != started.params)
@@ -179,6 +189,8 @@ fn unplanned_stop(
     })
 }
 
-pub(super) fn operations(kinds: &[Result<ActionKind, String>]) -> impl Iterator<Item = (usize, &Operation)> {
+pub(in crate::planning) fn operations(
+    kinds: &[Result<ActionKind, String>],
+) -> impl Iterator<Item = (usize, &Operation)> {
     kinds.iter().enumerate().filter_map(|(at, kind)| Some((at, performed(kind.as_ref().ok()?)?)))
 }

@@ -1,11 +1,11 @@
 //! Resources that were not probed yet. The scheduler assumes that they are stopped, but an operator may have started
 //! them. So no related service stops or moves until the probes have replied.
 
-use super::Situation;
-use super::dependency::dependencies;
 use super::takeover::operations;
+use crate::planning::Situation;
 use crate::schedule::{ActionKind, configured_name};
 use config::{OperationName, ResourceId};
+use scheduler::constraint::dependency::dependencies;
 use scheduler::cut::{add_consequences, healthy_on};
 use scheduler::facts::Facts;
 use scheduler::reason::Reason;
@@ -13,7 +13,7 @@ use scheduler::schedule::ScheduledAction;
 use std::collections::BTreeSet;
 
 /// Adds the actions that wait for first probes to `held`. Returns the resources of these probes.
-pub(super) fn hold_for_first_probes(
+pub(in crate::planning) fn hold_for_first_probes(
     Situation { cib, quorum, .. }: &Situation<'_>,
     facts: &Facts<'_>,
     actions: &[ScheduledAction],

@@ -1,7 +1,7 @@
 //! Next steps of [roll-outs](cib::RollOut). They are part of each plan of the DC, which stores them before it acts.
 
-use super::effects::{affected_jobs, ended_jobs, loses_places, operations};
-use super::{CloneState, Instance, Situation, UnsafePlan};
+use crate::planning::effects::{affected_jobs, ended_jobs, loses_places, operations};
+use crate::planning::{CloneState, Instance, Situation, UnsafePlan};
 use crate::schedule::{ActionKind, Schedule};
 use cib::{Cib, CibChange, RollOut, RollOutObstacle as Obstacle, RollOutStage as Stage};
 use config::{NodeId, OperationName, ResourceId};
@@ -31,7 +31,7 @@ pub(crate) enum Pace {
 
 /// Returns the DC's plan. If it has steps of roll-outs, its actions are valid only after them.
 pub(crate) fn plan_with_steps(situation: &Situation<'_>, pace: Pace) -> Result<Schedule, UnsafePlan> {
-    let mut schedule = super::schedule(situation)?;
+    let mut schedule = crate::planning::schedule(situation)?;
     let stored = &situation.cib.durable;
     if !situation.quorum.quorate || stored.roll_outs.is_empty() && !schedule.continues {
         return Ok(schedule);
@@ -39,7 +39,7 @@ pub(crate) fn plan_with_steps(situation: &Situation<'_>, pace: Pace) -> Result<S
     let mut cib = situation.cib.clone();
     for _ in 0..MAX_STEPS {
         let (before, clones) =
-            (cib.durable.roll_outs.clone(), super::read_clones(&Situation { cib: &cib, ..*situation }));
+            (cib.durable.roll_outs.clone(), crate::planning::read_clones(&Situation { cib: &cib, ..*situation }));
         let mut wake_ms = schedule.recheck_wall_ms;
         for (name, clone) in &clones {
             let situation = &Situation { cib: &cib, ..*situation };
@@ -54,10 +54,10 @@ pub(crate) fn plan_with_steps(situation: &Situation<'_>, pace: Pace) -> Result<S
                 (before != stored.roll_outs).then_some(CibChange::RollOuts { base: stored.generation, after: before });
             return Ok(Schedule { steps, recheck_wall_ms: wake_ms, ..schedule });
         }
-        schedule = super::schedule(&Situation { cib: &cib, ..*situation })?;
+        schedule = crate::planning::schedule(&Situation { cib: &cib, ..*situation })?;
     }
     // Steps without end would keep the DC from all actions, including a failover.
-    let mut schedule = super::schedule(situation)?;
+    let mut schedule = crate::planning::schedule(situation)?;
     schedule.warnings.push("a roll-out finds no next step (a bug in paceline, please report it)".to_owned());
     Ok(schedule)
 }
@@ -475,7 +475,7 @@ impl Step<'_> {
     fn try_state(&self, state: &RollOut) -> Option<Schedule> {
         let mut cib = self.situation.cib.clone();
         cib.durable.roll_outs.insert(self.name.clone(), state.clone());
-        super::schedule(&Situation { cib: &cib, ..*self.situation }).ok()
+        crate::planning::schedule(&Situation { cib: &cib, ..*self.situation }).ok()
     }
 
     /// Drops the bans for which a resource would stop, or lose its promoted role: a short outage is better.

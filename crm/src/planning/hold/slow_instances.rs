@@ -10,7 +10,7 @@
 //! - The clone has no `notify`, with which agents compare their data. The starting instance has a negative promotion
 //!   score, or the chosen instance already ran before: the two do not start together.
 
-use super::Situation;
+use crate::planning::Situation;
 use cib::{Activity, History, RECOVERY_TIME};
 use config::{NodeId, OperationName, ResourceId};
 use resource_agents::Outcome;
@@ -75,7 +75,7 @@ impl Instance<'_> {
 }
 
 /// Returns the instances that the others pass.
-pub(super) fn find_passed(
+pub(in crate::planning) fn find_passed(
     situation: &Situation<'_>,
     facts: &Facts<'_>,
     actions: &[ScheduledAction],
@@ -146,7 +146,7 @@ fn instance_of(facts: &Facts<'_>, clone: ResourceIx, action: &ScheduledAction) -
 
 /// Lets the steps of each clone end without its passed instances. Other resources that wait for the start or stop of
 /// all instances still do so.
-pub(super) fn remove_orders(facts: &Facts<'_>, passed: &PassedInstances, actions: &mut [ScheduledAction]) {
+pub(in crate::planning) fn remove_orders(facts: &Facts<'_>, passed: &PassedInstances, actions: &mut [ScheduledAction]) {
     for &(clone, node) in passed.keys() {
         let here = actions.iter().filter(|it| it.node.as_ref() == Some(&facts[node].name));
         let instances = BTreeSet::from_iter(here.filter_map(|it| instance_of(facts, clone, it)));

@@ -1,10 +1,10 @@
 //! State of the instances of clones, and the resources that depend on them, as roll-outs need it.
 
-use super::Situation;
-use super::dependency::{dependencies, reachable};
+use crate::planning::Situation;
 use crate::schedule::configured_name;
 use cib::{Cib, OperationRecord};
 use config::{NodeId, OperationName, ResourceId, Role, RollOutFailure};
+use scheduler::constraint::dependency::{dependencies, reachable};
 use scheduler::facts::Facts;
 use scheduler::facts::digest::ParameterChange;
 use scheduler::index::{NodeIx, ResourceIx};
@@ -69,7 +69,7 @@ pub(crate) fn read_clones(situation: &Situation<'_>) -> BTreeMap<ResourceId, Clo
             clone_max: usize::try_from(meta.clone_max).unwrap_or(0),
             related: related.filter_map(|part| configured_name(&facts[part].id)).collect(),
             max_unavailable: meta.max_unavailable.filter(|_| !is_at_once).unwrap_or(usize::MAX),
-            min_healthy_ms: super::min_healthy_ms(facts, clone),
+            min_healthy_ms: crate::planning::min_healthy_ms(facts, clone),
             rolls_back: options.on_roll_out_failure == Some(RollOutFailure::RollBack),
             is_disabled: facts.primitives(clone).iter().all(|&it| facts[it].meta.target_role == Some(Role::Stopped)),
             ..CloneState::default()

@@ -5,9 +5,8 @@
 //! share the result until a setting changes.
 
 use cib::{AgentAdvice, Cib, Definitions, Durable};
-use config::{MetaAttributes, NodeMode, ResourceId, Role, Score, TargetRole};
+use config::{Addition, MetaAttributes, NodeMode, ResourceId, Role, Score, TargetRole};
 use scheduler::facts::{Facts, read_settings};
-use scheduler::reason::{BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT};
 use scheduler::situation::{
     AdvisedTimeouts, AttributeSet, Configuration, Location, LocationPreference, LocationSubject, Node, NodeKind,
     Resource, ResourceKind, Situation, Value,
@@ -117,7 +116,7 @@ fn added_locations(cib: &Cib) -> Vec<Location> {
         }
         let subject = promotable.map_or_else(|| name.to_string(), |clone| clone.id.clone());
         locations.push(Location::on_node(
-            MOVE_CONSTRAINT,
+            Addition::Move,
             subject,
             promotable.map(|_| Role::Promoted),
             node,
@@ -126,13 +125,13 @@ fn added_locations(cib: &Cib) -> Vec<Location> {
     }
     for (name, nodes) in &cib.durable.overrides.bans {
         locations.extend(
-            nodes.iter().map(|node| Location::on_node(BAN_CONSTRAINT, name.to_string(), None, node, Score::NEVER)),
+            nodes.iter().map(|node| Location::on_node(Addition::Ban, name.to_string(), None, node, Score::NEVER)),
         );
     }
     for (disk, node) in cib.durable.attributes.outdated_copies() {
         let mirrors = cib.definitions.written.resources.iter().filter(|resource| uses_drbd_resource(resource, disk));
         let ban = |mirror: &Resource| {
-            Location::on_node(OUTDATED_CONSTRAINT, mirror.id.clone(), Some(Role::Promoted), node, Score::NEVER)
+            Location::on_node(Addition::OutdatedCopy, mirror.id.clone(), Some(Role::Promoted), node, Score::NEVER)
         };
         locations.extend(mirrors.map(ban));
     }
@@ -186,7 +185,7 @@ fn complete_monitors(resource: &mut Resource, promotable: bool, definitions: &De
 }
 
 /// Returns an attribute set that takes precedence over all others.
-pub(super) fn overriding_set<T>(id: &str, values: T) -> AttributeSet<T> {
+pub(in crate::planning) fn overriding_set<T>(id: &str, values: T) -> AttributeSet<T> {
     AttributeSet { id: id.to_owned(), score: Score::MANDATORY, rule: None, values }
 }
 
@@ -227,7 +226,7 @@ fn uses_drbd_resource(resource: &Resource, name: &str) -> bool {
     parts.flat_map(|part| &part.params).flat_map(|set| &set.values).any(|it| *it == Value::new("drbd_resource", name))
 }
 
-pub(super) fn find_resource<'r>(resource: &'r mut Resource, name: &str) -> Option<&'r mut Resource> {
+pub(in crate::planning) fn find_resource<'r>(resource: &'r mut Resource, name: &str) -> Option<&'r mut Resource> {
     if resource.id == name {
         return Some(resource);
     }

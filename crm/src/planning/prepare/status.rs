@@ -10,7 +10,7 @@
 //! | remote            | like a member; in maintenance mode while it does not run orders |
 
 use super::survivors::is_replaced;
-use super::{Situation, unmanaged_at};
+use crate::planning::{Situation, unmanaged_at};
 use cib::{Cib, History, NodeState, NodeStatus, OperationKey, OperationRecord, PendingOrder};
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
@@ -26,7 +26,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// Returns the status of all nodes, except vote-only nodes and those not seen yet.
-pub(super) fn node_statuses(situation: &Situation<'_>) -> Vec<input::NodeStatus> {
+pub(in crate::planning) fn node_statuses(situation: &Situation<'_>) -> Vec<input::NodeStatus> {
     let nodes = situation.cib.status.nodes.iter().filter(|(name, _)| !situation.cib.cluster().is_vote_only(name));
     nodes.filter_map(|(name, status)| node_status(situation, name, status)).collect()
 }
@@ -139,7 +139,7 @@ fn is_start_retried(situation: &Situation<'_>, node: &NodeId, id: &ResourceId, h
     history.failures.iter().any(|it| it.fatal)
         && history.setbacks.count > 0
         && situation.cib.retries_start(id)
-        && super::pause::after_failed_start(situation, node, id).is_none()
+        && crate::planning::hold::pause::after_failed_start(situation, node, id).is_none()
 }
 
 /// Converts to seconds, the scheduler's unit. Rounds up, so that failures do not expire too early.

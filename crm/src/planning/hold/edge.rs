@@ -4,7 +4,7 @@ use scheduler::schedule::ScheduledAction;
 use std::collections::BTreeSet;
 
 /// Lets the action at `then` wait for those at `firsts`, unless this would close a cycle.
-pub(super) fn add_order(actions: &mut [ScheduledAction], firsts: &[usize], then: usize) {
+pub(in crate::planning) fn add_order(actions: &mut [ScheduledAction], firsts: &[usize], then: usize) {
     let (mut earlier, mut next) = (BTreeSet::from_iter(firsts.iter().copied()), firsts.to_vec());
     while let Some(at) = next.pop() {
         let before = actions[at].after.iter().filter_map(|id| usize::try_from(*id).ok());

@@ -1,7 +1,7 @@
 //! A node that has survived its fencing ends its services before anything else happens. Their successors are healthy,
 //! so the plan for this shows the scheduler no other node: it would stop or demote both copies.
 
-use super::{Situation, schedule_input};
+use crate::planning::{Situation, schedule_input};
 use crate::schedule::{ActionKind, Schedule, performed};
 use cib::{Activity, Cib, History};
 use config::{NodeId, ResourceId};
@@ -9,7 +9,7 @@ use scheduler::situation::{self as input, NodeStatus, Presence};
 
 /// Returns the plan that probes and empties the survivors, which are in standby. Returns `None` if they cannot proceed
 /// by themselves, for example after a failed stop.
-pub(super) fn plan_stops(situation: &Situation<'_>, whole: &input::Situation) -> Option<Schedule> {
+pub(in crate::planning) fn plan_stops(situation: &Situation<'_>, whole: &input::Situation) -> Option<Schedule> {
     let cib = situation.cib;
     let survivors =
         Vec::from_iter(cib.status.nodes.online().filter(|it| cib.status.fencing.survivors.contains_key(it.0)));
@@ -29,7 +29,7 @@ pub(super) fn plan_stops(situation: &Situation<'_>, whole: &input::Situation) ->
 
 /// Returns `true` if a service of a survivor has a healthy successor. If the survivor is lost again, the scheduler must
 /// not see its copy, or it would stop the successor.
-pub(super) fn is_replaced(cib: &Cib, node: &NodeId, (id, old): (&ResourceId, &History)) -> bool {
+pub(in crate::planning) fn is_replaced(cib: &Cib, node: &NodeId, (id, old): (&ResourceId, &History)) -> bool {
     let survivors = &cib.status.fencing.survivors;
     let others = cib.status.nodes.online().filter(|it| !survivors.contains_key(it.0));
     let mut copies = others.filter_map(|(_, status)| status.resources.get(id));

@@ -1,8 +1,8 @@
 //! Jobs whose resources stop in a plan. Such a job gets SIGTERM, and the stop waits for its end. In a failover, the
 //! stop does not wait, and its order kills the job.
 
-use super::Situation;
 use super::takeover::operations;
+use crate::planning::Situation;
 use crate::schedule::ActionKind;
 use cib::{Activity, Cib};
 use config::{JobId, ResourceId};
@@ -13,7 +13,7 @@ use scheduler::schedule::ScheduledAction;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Adds the actions that wait for jobs to `held`. Returns these jobs, with the numbers of their runs.
-pub(super) fn hold_for_jobs(
+pub(in crate::planning) fn hold_for_jobs(
     Situation { cib, quorum, .. }: &Situation<'_>,
     facts: &Facts<'_>,
     actions: &[ScheduledAction],

@@ -4,8 +4,8 @@
 //! There is no pause on nodes without a failure, after a change of the definition, or for recovery from a lost node.
 //! Nor is there one for an instance of a clone whose start delays the service of other instances.
 
-use super::Situation;
 use super::takeover::operations;
+use crate::planning::Situation;
 use crate::schedule::{ActionKind, Wait};
 use cib::{Activity, Cib, Definition, History, NodeState};
 use config::{NodeId, OperationName, ResourceId};
@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// Returns the pause that delays a start or promotion, which is the action with the index `at`.
-pub(super) fn waits_for_pause(
+pub(in crate::planning) fn waits_for_pause(
     situation: &Situation<'_>,
     facts: &Facts<'_>,
     actions: &[ScheduledAction],
@@ -76,7 +76,11 @@ fn pause_before(situation: &Situation<'_>, operation: &Operation) -> Option<Wait
 
 /// Returns the pause during which a failed start rules out its node. Other resources are placed as if the ban were
 /// permanent, so they do not wait. A single service pauses on all such nodes after its last failed start.
-pub(super) fn after_failed_start(situation: &Situation<'_>, node: &NodeId, id: &ResourceId) -> Option<Wait> {
+pub(in crate::planning) fn after_failed_start(
+    situation: &Situation<'_>,
+    node: &NodeId,
+    id: &ResourceId,
+) -> Option<Wait> {
     let cib = situation.cib;
     let has_failed = |it: &&History| it.has_failed_start();
     cib.history(node, id).filter(has_failed).filter(|_| cib.retries_start(id))?;

@@ -2,31 +2,29 @@
 //! be active and gets no actions. But a database must not start on a file system whose probe has failed.
 
 use crate::schedule::{ActionKind, Wait, configured_name, performed};
-use cib::{Activity, Cib};
-use config::{Location, NodeId, OperationName, OrderKind, Score};
+use cib::Cib;
+use config::{NodeId, OperationName, OrderKind};
 use scheduler::constraint::Constraints;
 use scheduler::facts::Facts;
 use scheduler::graph::Task;
 use scheduler::index::ResourceIx;
-use scheduler::reason::PREREQUISITE_CONSTRAINT;
 use scheduler::role::Role;
-use scheduler::situation::Situation;
 use scheduler::word::without_instance_number;
 use std::borrow::Cow;
 
 /// Mandatory order after a failed, unmanaged primitive.
-pub(super) struct FailedPrerequisite<'f> {
+pub(in crate::planning) struct FailedPrerequisite<'f> {
     first: &'f str,
     /// Node on which `first` has failed.
-    node: &'f str,
+    pub(in crate::planning) node: &'f str,
     /// `true` if another instance can serve the dependents on other nodes.
-    has_substitute: bool,
-    then: Vec<&'f str>,
-    operation: OperationName,
+    pub(in crate::planning) has_substitute: bool,
+    pub(in crate::planning) then: Vec<&'f str>,
+    pub(in crate::planning) operation: OperationName,
 }
 
 /// Adds the failures of which the scheduler is not told: see [`cib::History::was_left_failing`].
-pub(super) fn with_last_failures<'f, 's>(facts: &'f Facts<'s>, cib: &Cib) -> Cow<'f, Facts<'s>> {
+pub(in crate::planning) fn with_last_failures<'f, 's>(facts: &'f Facts<'s>, cib: &Cib) -> Cow<'f, Facts<'s>> {
     let mut all = Cow::Borrowed(facts);
     for (node, status) in cib.status.nodes.online() {
         for (id, _) in status.resources.eventful().filter(|(_, it)| it.was_left_failing) {
@@ -41,7 +39,7 @@ pub(super) fn with_last_failures<'f, 's>(facts: &'f Facts<'s>, cib: &Cib) -> Cow
 }
 
 /// Returns the orders that cannot be met, from constraints and groups.
-pub(super) fn failed_prerequisites<'f>(facts: &'f Facts<'_>) -> Vec<FailedPrerequisite<'f>> {
+pub(in crate::planning) fn failed_prerequisites<'f>(facts: &'f Facts<'_>) -> Vec<FailedPrerequisite<'f>> {
     let failed =
         Vec::from_iter(facts.all_resources().filter(|&it| !facts[it].managed && !facts[it].failed_on.is_empty()));
     if failed.is_empty() {
@@ -111,34 +109,11 @@ fn needs_local_copy(facts: &Facts<'_>, constraints: &Constraints, first: Resourc
         || colocations.any(|it| [it.primary, it.dependent].map(|it| facts.top_level(it)) == tops)
 }
 
-/// Bans dependents from the nodes on which they would wait, if other nodes have a healthy copy. Those that run there
-/// may stay.
-pub(super) fn avoid_failed_copies(input: &mut Situation, cib: &Cib) {
-    if cib.cluster().unmanaged_services(|it| it.activity() == Activity::Doubtful || it.was_left_failing).is_empty() {
-        return;
-    }
-    let (facts, mut bans) = (scheduler::facts::read(input), Vec::new());
-    for failed in failed_prerequisites(&with_last_failures(&facts, cib)).iter().filter(|it| it.has_substitute) {
-        let Some(top) = failed.then.first().and_then(|it| facts.resource_named(it)).map(|it| facts.top_level(it))
-        else {
-            continue;
-        };
-        let (role, ban) = match failed.operation {
-            OperationName::Promote => (Role::Promoted, Some(Role::Promoted)),
-            _ => (Role::Started, None),
-        };
-        let mut copies = facts.primitives(top).into_iter().flat_map(|it| &facts[it].roles_on);
-        if !copies.any(|(node, has)| facts[*node].name == failed.node && *has >= role)
-            && let Ok(node) = NodeId::new(failed.node)
-        {
-            bans.push(Location::on_node(PREREQUISITE_CONSTRAINT, facts[top].id.clone(), ban, &node, Score::NEVER));
-        }
-    }
-    input.configuration_mut().constraints.locations.extend(bans);
-}
-
 /// Returns a reason to wait if the action must follow one of the `failed` resources.
-pub(super) fn waits_for_prerequisite(failed: &[FailedPrerequisite<'_>], kind: &ActionKind) -> Option<Wait> {
+pub(in crate::planning) fn waits_for_prerequisite(
+    failed: &[FailedPrerequisite<'_>],
+    kind: &ActionKind,
+) -> Option<Wait> {
     let operation = performed(kind)?;
     let FailedPrerequisite { first, node, .. } = failed.iter().find(|it| {
         it.operation == operation.name

@@ -1,13 +1,13 @@
 //! Restarts that the scheduler cannot derive from changed parameters: an operator requested one, or the command lines,
 //! program or container in the cluster file changed. After such a change, a failed resource is also tried again.
 
-use super::Situation;
+use crate::planning::Situation;
 use cib::{Activity, History};
 use config::{NodeId, ResourceId};
 use scheduler::situation::{InstanceId, Restart};
 
 /// Returns the reason for a restart; `None` if none is needed.
-pub(super) fn restart_reason(
+pub(in crate::planning) fn restart_reason(
     situation: &Situation<'_>,
     node: &NodeId,
     id: &ResourceId,

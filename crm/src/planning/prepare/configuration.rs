@@ -1,14 +1,13 @@
 //! Passing changes of the [settings](super::settings) for a plan, for example the bans of a roll-out. Usually there
 //! are none, and the plan shares the configuration.
 
-use super::Situation;
 use super::settings::{Settings, find_resource, overriding_set};
-use super::ticket::ticket_dependents;
+use crate::planning::Situation;
+use crate::planning::ticket::ticket_dependents;
 use cib::{Activity, Cib, RollOutStage};
 use config::written::possible_values;
-use config::{MetaAttributes, NodeId, NodeMode, OperationName, PropertyOptions, ResourceId, Role, Score};
+use config::{Addition, MetaAttributes, NodeId, NodeMode, OperationName, PropertyOptions, ResourceId, Role, Score};
 use fencing::HistoryEntry;
-use scheduler::reason::{JOB_CONSTRAINT, REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT};
 use scheduler::situation::{Configuration, InstanceId, Location, LossPolicy, OrderKind, Resource};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,7 +19,7 @@ const FENCING_REPEAT_MS: u64 = 600_000;
 const JOB_STICKINESS: i64 = 10_000;
 
 /// Returns the configuration for a plan.
-pub(super) fn active_configuration(situation: &Situation<'_>, settings: &Settings) -> Arc<Configuration> {
+pub(in crate::planning) fn active_configuration(situation: &Situation<'_>, settings: &Settings) -> Arc<Configuration> {
     let mut configuration = Arc::clone(&settings.facts().situation.configuration);
     spare_fenced_nodes(&mut configuration, situation);
     avoid_unarmed_nodes(&mut configuration, situation.cib);
@@ -48,14 +47,14 @@ fn avoid_unarmed_nodes(configuration: &mut Arc<Configuration>, cib: &Cib) {
         });
         let stays: BTreeSet<&str> = stays.map(|(id, _)| id.base_name()).collect();
         let is_absent = |top: &&Resource| !top.with_contents().iter().any(|part| stays.contains(part.id.as_str()));
-        let ban = |top: &Resource| Location::on_node(UNARMED_CONSTRAINT, top.id.clone(), None, node, Score::NEVER);
+        let ban = |top: &Resource| Location::on_node(Addition::Unarmed, top.id.clone(), None, node, Score::NEVER);
         let configuration = Arc::make_mut(configuration);
         configuration.constraints.locations.extend(configuration.resources.iter().filter(is_absent).map(ban));
     }
 }
 
 /// Returns `true` if the first probe has found a failed instance of a promotable clone, and not as promoted.
-pub(super) fn is_crashed_standby(cib: &Cib, id: &ResourceId, history: &cib::History) -> bool {
+pub(in crate::planning) fn is_crashed_standby(cib: &Cib, id: &ResourceId, history: &cib::History) -> bool {
     history.activity() == Activity::Doubtful
         && history.records.iter().all(|it| it.report.is_probe())
         && history.runs_since == 0
@@ -95,7 +94,7 @@ fn keep_for_jobs(configuration: &mut Arc<Configuration>, cib: &Cib) {
                 .iter()
                 .filter(|(node, it)| it.resources.iter().any(is_primary) && cib.offers_promotion(&name, node));
             let keep =
-                |(node, _)| Location::on_node(JOB_CONSTRAINT, clone.id.clone(), Some(Role::Promoted), node, score);
+                |(node, _)| Location::on_node(Addition::Job, clone.id.clone(), Some(Role::Promoted), node, score);
             Arc::make_mut(configuration).constraints.locations.extend(nodes.map(keep));
         } else if possible_values(written, &around, |it| it.stickiness).iter().all(|it| *it < Some(score))
             && let Some(resource) =
@@ -103,7 +102,10 @@ fn keep_for_jobs(configuration: &mut Arc<Configuration>, cib: &Cib) {
         {
             resource.meta.insert(
                 0,
-                overriding_set(JOB_CONSTRAINT, MetaAttributes { stickiness: Some(score), ..MetaAttributes::default() }),
+                overriding_set(
+                    Addition::Job.as_str(),
+                    MetaAttributes { stickiness: Some(score), ..MetaAttributes::default() },
+                ),
             );
         }
     }
@@ -131,7 +133,7 @@ fn make_planned_move(configuration: &mut Arc<Configuration>, cib: &Cib, facts: &
         return;
     }
     let locations = &mut Arc::make_mut(configuration).constraints.locations;
-    let locate = |node, score| Location::on_node(REBALANCE_CONSTRAINT, resource.to_string(), None, node, score);
+    let locate = |node, score| Location::on_node(Addition::Rebalance, resource.to_string(), None, node, score);
     if !matches!(top.kind, config::written::ResourceKind::Clone(_)) {
         return locations.push(locate(to, Score::MANDATORY));
     }
@@ -148,7 +150,7 @@ fn avoid_restarting_instances(configuration: &mut Arc<Configuration>, cib: &Cib)
     for (name, node) in cib.durable.roll_outs.values().flat_map(|it| &it.bans) {
         let role = cib.definitions.promotable_clone(name).map(|_| Role::Promoted);
         Arc::make_mut(configuration).constraints.locations.push(Location::on_node(
-            ROLL_OUT_CONSTRAINT,
+            Addition::RollOut,
             name.to_string(),
             role,
             node,
@@ -191,13 +193,13 @@ fn keep_places_of_turns(configuration: &mut Arc<Configuration>, cib: &Cib) {
             Arc::make_mut(configuration)
                 .constraints
                 .locations
-                .extend(stop.map(|(node, _)| Location::on_node(ROLL_OUT_CONSTRAINT, id, None, node, Score::new(1))));
+                .extend(stop.map(|(node, _)| Location::on_node(Addition::RollOut, id, None, node, Score::new(1))));
         }
         let used: BTreeSet<NodeId> = primitives.iter().flat_map(|it| cib.status.nodes.active_nodes(it)).collect();
         let is_kept = |node: &&NodeId| used.contains(*node) || it.turn.contains(&InstanceId::Node(node.to_string()));
         let kept: Vec<&NodeId> = cib.config.nodes.keys().filter(is_kept).collect();
         if used.len() < kept.len() && kept.len() < cib.config.nodes.len() {
-            let keep = |node| Location::on_node(ROLL_OUT_CONSTRAINT, clone.to_string(), None, node, Score::new(1));
+            let keep = |node| Location::on_node(Addition::RollOut, clone.to_string(), None, node, Score::new(1));
             Arc::make_mut(configuration).constraints.locations.extend(kept.into_iter().map(keep));
         }
     }
@@ -229,7 +231,7 @@ fn spare_fenced_nodes(configuration: &mut Arc<Configuration>, situation: &Situat
 }
 
 /// Makes all resources managed, and ends the maintenance mode of the cluster and these modes of nodes.
-pub(super) fn end_maintenance(configuration: &mut Configuration, modes: &[NodeMode]) {
+pub(in crate::planning) fn end_maintenance(configuration: &mut Configuration, modes: &[NodeMode]) {
     fn manage(resource: &mut Resource) {
         let managed = MetaAttributes { managed: Some(true), maintenance: Some(false), ..MetaAttributes::default() };
         resource.meta.push(overriding_set("managed", managed));

@@ -36,7 +36,6 @@ pub use scheduler_request::{SchedulerRequest, SchedulerResult};
 use crate::controller::{Controller, ControllerOutput};
 use crate::event_text;
 use crate::host_check::{CheckStep, OpenChecks};
-use crate::preview::what_if::refusal_response;
 use crate::shell::{ClientId, Moment};
 use crate::transition::OwedNotifications;
 use api::event::EventKind;
@@ -74,7 +73,7 @@ use report::risks::Risks;
 use report::status_line;
 use resource_agents::UnitGuards;
 use resource_agents::{Executor, InvocationResult};
-use scheduler_request::{FileUse, Requester, ResultContent};
+use scheduler_request::{FileUse, SchedulerAnswer};
 use shutdown::daemon_restart::{self, DaemonRestarts};
 use shutdown::last_known::Remembered;
 use shutdown::leave::LeaveProgress;
@@ -530,49 +529,36 @@ impl Node {
 
     /// Handles a result of the scheduler.
     fn on_scheduler_result(&mut self, now: Moment, answered: SchedulerResult) {
-        let Some(requester) = self.member.questions.close(&answered) else { return };
+        if !self.member.questions.close(&answered) {
+            return;
+        }
         if answered.file.is_some() {
             self.member.controller.proposed = answered.file;
         }
-        if let ResultContent::Schedule(Ok(plan)) | ResultContent::Problems(_, Some(plan)) = &answered.content {
-            self.member.questions.last_plans[usize::from(requester != Requester::Dc)] = Some(Arc::clone(plan));
-        }
-        match (requester, answered.content) {
-            (Requester::Dc, ResultContent::Schedule(plan)) => {
+        match answered.answer {
+            SchedulerAnswer::DcPlan(plan, decision) => {
                 if let Some(dc_state) = &mut self.dc_state {
                     let schedule = plan.map(|it| Arc::clone(&it.schedule));
-                    dc_state.on_plan(&mut self.member, now, answered.number, schedule, answered.input);
+                    dc_state.on_plan(&mut self.member, now, answered.number, schedule, decision);
                     dc_state.engine.prefer_recoveries(|it| self.announcer.serving.is_down(it));
                 }
                 self.resume_summaries(now);
             }
-            (Requester::People(number), ResultContent::Schedule(plan)) => self.on_reasons(now, number, plan.ok()),
-            (requester, ResultContent::Parsed(text, next)) => match (requester, *next) {
-                (Requester::Client(client), FileUse::Request(it)) => self.handle_parsed_request(now, client, it),
-                (_, FileUse::HostCheck(id, needs)) => host_check::check_host(&mut self.member, now, id, needs),
-                _ => self.member.controller.check_asked_file(&text),
-            },
-            (Requester::Client(client), ResultContent::Response(response)) => self.member.reply(client, response),
-            (Requester::Client(client), ResultContent::Change(change)) => {
-                let submitted = change.and_then(|change| {
-                    self.member.check_quorate_change("nothing was changed")?;
-                    self.member.submit(now, client, change)
-                });
-                if let Err(refused) = submitted {
-                    self.member.reply(client, refusal_response(refused));
-                }
-            }
-            (Requester::Moves, ResultContent::Ended(edit)) => {
-                // The change has no effect if another move was requested meanwhile.
-                if let Some(edit) = edit {
-                    self.member.controller.submit_change(CibChange::Override(edit));
-                }
-            }
-            (Requester::Reboots, ResultContent::Change(change)) => self.reboots.on_checked(&mut self.member, change),
-            (Requester::Alerts, ResultContent::Problems(problems, _)) => {
+            SchedulerAnswer::SummaryPlan(number, plan) => self.on_reasons(now, number, plan),
+            SchedulerAnswer::Problems(problems, _) => {
                 self.problem_alerts.on_problems(&mut self.member, now, &mut self.alerts, problems)
             }
-            _ => unreachable!("a result matches its request"),
+            // The change has no effect if another move was requested meanwhile.
+            SchedulerAnswer::EndedMove(Some(edit)) => {
+                self.member.controller.submit_change(CibChange::Override(edit));
+            }
+            SchedulerAnswer::EndedMove(None) => {}
+            SchedulerAnswer::NextReboot(change) => self.reboots.on_checked(&mut self.member, change),
+            SchedulerAnswer::Parse(text, next) => match *next {
+                FileUse::HostCheck(id, needs) => host_check::check_host(&mut self.member, now, id, needs),
+                FileUse::Consent => self.member.controller.check_asked_file(&text),
+            },
+            SchedulerAnswer::OfClient(client, answer) => self.continue_request(now, client, answer),
         }
     }
 
@@ -791,7 +777,7 @@ impl Node {
 
     fn on_synced(&mut self, now: Moment, turns: &[MemberChange]) {
         self.member.moved = true;
-        self.member.questions.last_plans = Default::default();
+        (self.member.questions.dc_plan, self.member.questions.summary_plan) = (None, None);
         self.jobs.begin_view(&self.member, now);
         self.host_checks.begin_view(now.at);
         self.queries.begin_view(&self.member);

@@ -68,6 +68,23 @@ impl Schedule {
         part.recheck_wall_ms = part.recheck_wall_ms.into_iter().chain(self.recheck_wall_ms).min();
         part
     }
+
+    /// Returns the schedule of the components in `scope`, which must have all unsettled ones.
+    pub(crate) fn select(&self, scope: &Scope) -> Schedule {
+        fn select<V: Clone>(all: &ResourceMap<V>, scope: &Scope) -> ResourceMap<V> {
+            scope
+                .iter()
+                .filter_map(|name| Some((ResourceId::new(name).ok()?, all.get(name.as_str())?.clone())))
+                .collect()
+        }
+        let intended = self.intended.iter().filter(|name| scope.contains(name.as_str())).cloned().collect();
+        Schedule {
+            placement: select(&self.placement, scope),
+            reasons: select(&self.reasons, scope),
+            intended,
+            ..self.clone()
+        }
+    }
 }
 
 /// Parts of a schedule that only explain it.

@@ -13,7 +13,7 @@ pub struct Moment {
 }
 
 /// Identifies a connection to the control socket.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 pub struct ClientId(pub u64);
 
 /// Kind of the end of a daemon.

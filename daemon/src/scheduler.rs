@@ -6,6 +6,7 @@ use crate::client_work::run_for_user;
 use crate::control::{Client, ClientReply};
 use anyhow::{Context, Result};
 use crm::node::{SchedulerRequest, SchedulerResult};
+use crm::shell::ClientId;
 use nix::sys::resource::{Resource, setrlimit};
 use std::io::{self, Read};
 use std::process::Stdio;
@@ -70,9 +71,9 @@ impl SchedulerThreads {
     /// # Errors
     /// Fails if the thread has ended, which is a bug in the scheduler.
     pub fn send_request(&self, question: SchedulerRequest, client: Option<&Client>) -> Result<()> {
-        let thread = match client {
-            Some(client) if !client.is_admin => {
-                self.start_process(question.without_secret_attributes(), client);
+        let thread = match question.client().zip(client) {
+            Some((id, client)) if !client.is_admin => {
+                self.start_process(question.without_secret_attributes(), id, client);
                 return Ok(());
             }
             _ if question.is_urgent() => &self.urgent,
@@ -82,12 +83,12 @@ impl SchedulerThreads {
         thread.send((question, waiting)).ok().context("the thread of the scheduler has ended")
     }
 
-    fn start_process(&self, question: SchedulerRequest, client: &Client) {
+    fn start_process(&self, question: SchedulerRequest, id: ClientId, client: &Client) {
         let (answers, client, turn) = (self.answers.clone(), client.answers.clone(), Arc::clone(&self.turn));
         tokio::spawn(async move {
             let result = async {
                 let _turn = turn.acquire().await;
-                let refusal = question.refuse(
+                let refusal = question.refuse(id,
                     format!(
                         "this takes more than {} MiB of memory or {MAX_CPU_TIME} s, the limits for users without the role \
                          admin",

@@ -11,7 +11,7 @@ impl Node {
     /// Returns `true` if plans of the touched components now have the actions of a plan of the whole cluster.
     #[must_use]
     pub fn plans_like_the_whole(&self, now: Moment) -> bool {
-        let mut plans = self.member.questions.last_plans.iter().flatten();
+        let mut plans = self.member.questions.dc_plan.iter().chain(&self.member.questions.summary_plan);
         self.member.with_situation(now, |it| plans.all(|last| is_whole_plan(it, last))) != Ok(false)
     }
 

@@ -4,7 +4,7 @@ use super::dampening::{AttributeDelays, queued_releases};
 use super::fence::daemon_grace::ExpectedReturns;
 use super::peers::electorate::ElectorateProposals;
 use super::peers::guests::Guests;
-use super::scheduler_request::{RequestSubject, Requester};
+use super::scheduler_request::Question;
 use super::unmanaged::changed_rules;
 use super::{Effect, Member, SchedulerRequest};
 use crate::event_text::describe_decision;
@@ -304,7 +304,7 @@ impl DcState {
     }
 
     fn request_plan(&mut self, member: &mut Member, now: Moment) -> Option<SchedulerRequest> {
-        let mut question = member.new_scheduler_request(now, Requester::Dc, RequestSubject::Plan).ok()?;
+        let mut question = member.new_scheduler_request(now, Question::DcPlan).ok()?;
         self.planned_for = Some(Arc::clone(&member.cib().definitions));
         for (node, resource, order) in self.engine.open_announcements() {
             question.ignore_order(node, resource, order);
@@ -510,7 +510,7 @@ impl DcState {
                 && (rebalances || !member.cib().durable.overrides.passing_moves.is_empty())
             {
                 // Without a synchronised view, the next DC asks.
-                member.ask_scheduler(now, Requester::Moves, RequestSubject::EndedMove).ok();
+                member.ask_scheduler(now, Question::EndedMove).ok();
             }
             if self.idle && !was_idle {
                 let quorate = member.quorum().is_some_and(|quorum| quorum.quorate);

@@ -5,7 +5,7 @@ pub(super) mod clients;
 pub(super) mod journal;
 
 use super::pacing::Pacing;
-use super::scheduler_request::{FileUse, OpenRequests, RequestSubject, Requester};
+use super::scheduler_request::{ClientQuestion, FileUse, OpenRequests, Question};
 use super::{Effect, PartOutput, SchedulerRequest};
 use crate::controller::{Controller, SyncedView, WorkLeft};
 use crate::event_text;
@@ -254,37 +254,30 @@ impl Member {
     pub(crate) fn new_scheduler_request(
         &mut self,
         now: Moment,
-        requester: Requester,
-        about: RequestSubject,
+        question: Question,
     ) -> Result<SchedulerRequest, RefusedChange> {
         let number = self.questions.next_number();
-        let mut question =
-            self.with_situation(now, |situation| SchedulerRequest::new(number, requester, about, situation))?;
-        self.questions.add(requester, &mut question);
-        Ok(question)
+        let mut request = self.with_situation(now, |situation| SchedulerRequest::new(number, question, situation))?;
+        self.questions.add(&mut request);
+        Ok(request)
     }
 
     /// Sends a request about the present situation to the scheduler. Fails while no view is synchronised.
-    pub(crate) fn ask_scheduler(
-        &mut self,
-        now: Moment,
-        requester: Requester,
-        about: RequestSubject,
-    ) -> Result<(), RefusedChange> {
-        let question = self.new_scheduler_request(now, requester, about)?;
-        self.effects.push(Effect::Ask(Box::new(question)));
+    pub(crate) fn ask_scheduler(&mut self, now: Moment, question: Question) -> Result<(), RefusedChange> {
+        let request = self.new_scheduler_request(now, question)?;
+        self.effects.push(Effect::Ask(Box::new(request)));
         Ok(())
     }
 
     /// Lets another thread parse a cluster file. If the view has ended, so has the work that needs it.
     pub(crate) fn parse_file(&mut self, now: Moment, text: String, next: FileUse) {
-        self.ask_scheduler(now, Requester::Member, RequestSubject::Parse(text, Box::new(next))).ok();
+        self.ask_scheduler(now, Question::Parse(text, Box::new(next))).ok();
     }
 
     /// Sends a client's request to the scheduler.
-    pub(crate) fn request_for_client(&mut self, now: Moment, client: ClientId, about: RequestSubject) -> Answer {
+    pub(crate) fn request_for_client(&mut self, now: Moment, client: ClientId, about: ClientQuestion) -> Answer {
         self.questions.check_limit(&self.me, |other| self.clients.has_same_user(other, client))?;
-        self.ask_scheduler(now, Requester::Client(client), about).map(|()| None)
+        self.ask_scheduler(now, Question::OfClient(client, about)).map(|()| None)
     }
 
     /// Ends the daemon because of a failure.

@@ -1,10 +1,10 @@
-//! Last plan for clients, with the reasons why resources run nowhere. A member makes it when a client requests the
-//! summary, but a new one only after the DC has planned again. So these requests cause at most one plan per member for
-//! each plan of the DC.
+//! Last plan for clients, with the reasons why resources run nowhere. The DC adds the reasons to its own plan. Another
+//! member makes a plan when a client requests the summary, but a new one only after the DC has planned again. So these
+//! requests cause at most one plan per member for each plan of the DC.
 
 use super::Member;
 use super::dc::DcState;
-use super::scheduler_request::{PlanNumber, RequestSubject, Requester};
+use super::scheduler_request::{PlanNumber, Question};
 use crate::planning::LastPlan;
 use crate::shell::Moment;
 use std::sync::Arc;
@@ -40,8 +40,11 @@ fn plan_number(member: &Member, dc_state: Option<&DcState>) -> PlanNumber {
 
 /// Requests a plan with reasons for clients, unless one is being made or no view is synchronised.
 pub(crate) fn request_reasons(member: &mut Member, now: Moment, dc_state: Option<&DcState>) {
-    if !member.questions.has_summary_request() {
-        let requester = Requester::People(plan_number(member, dc_state));
-        member.ask_scheduler(now, requester, RequestSubject::Reasons).ok();
+    if !member.questions.awaits_summary_plan {
+        let in_use = dc_state.and_then(|dc_state| dc_state.planned.as_ref());
+        let is_in_use = |plan: &Arc<LastPlan>| in_use.is_some_and(|it| Arc::ptr_eq(it, &plan.schedule));
+        // A plan for clients has no steps of roll-outs.
+        let of_dc = member.questions.dc_plan.clone().filter(|plan| is_in_use(plan) && !plan.may_have_steps());
+        member.ask_scheduler(now, Question::SummaryPlan(plan_number(member, dc_state), of_dc)).ok();
     }
 }

@@ -3,7 +3,7 @@
 use super::client::{changes, dry_run, host_check, queries};
 use super::member::clients;
 use super::plan_cache::request_reasons;
-use super::scheduler_request::{FileUse, PlanNumber, RequestSubject, Requester};
+use super::scheduler_request::{ClientAnswer, ClientQuestion, PlanNumber, Question};
 use super::shutdown::reboot;
 use super::{Effect, Node};
 use crate::host_check::CheckedFile;
@@ -21,7 +21,7 @@ impl Node {
         if let ControlRequest::Apply { text, .. } | ControlRequest::CheckHosts { text, .. } = &request
             && !self.member.controller.has_parsed(text)
         {
-            let subject = RequestSubject::Parse(text.clone(), Box::new(FileUse::Request(request.clone())));
+            let subject = ClientQuestion::Parse(text.clone(), Box::new(request.clone()));
             if self.member.request_for_client(now, client, subject).is_ok() {
                 return;
             }
@@ -29,8 +29,22 @@ impl Node {
         self.handle_parsed_request(now, client, request);
     }
 
+    /// Continues a request with the answer of the scheduler's thread.
+    pub(crate) fn continue_request(&mut self, now: Moment, client: ClientId, answer: ClientAnswer) {
+        match answer {
+            ClientAnswer::Respond(response) => self.member.reply(client, response),
+            ClientAnswer::Continue(request) => self.handle_parsed_request(now, client, *request),
+            ClientAnswer::Submit(change) => {
+                let checked = self.member.check_quorate_change("nothing was changed");
+                if let Err(refused) = checked.and_then(|()| self.member.submit(now, client, change)) {
+                    self.member.reply(client, refusal_response(refused));
+                }
+            }
+        }
+    }
+
     /// Handles a request whose cluster file, if it has one, was parsed by another thread.
-    pub(crate) fn handle_parsed_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
+    fn handle_parsed_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
         let member = &mut self.member;
         let own = &self.remote.node_of(client).unwrap_or(&member.me).clone();
         let answer = match request {
@@ -85,7 +99,7 @@ impl Node {
                 Ok(Some(ControlResponse::config(durable.text.clone(), durable.revision)))
             }
             ControlRequest::Situation => queries::situation_response(member, now).map(Some),
-            ControlRequest::Plan { text } => member.request_for_client(now, client, RequestSubject::File(text)),
+            ControlRequest::Plan { text } => member.request_for_client(now, client, ClientQuestion::File(text)),
             ControlRequest::CheckHosts { text, validate } => {
                 host_check::request(member, &mut self.host_checks, &self.remote, now, client, (&text, validate), None)
             }
@@ -96,7 +110,7 @@ impl Node {
             ControlRequest::Apply { text, base, force: true, .. } => changes::apply(member, now, client, text, base),
             ControlRequest::ApplyOffline { .. } => Err(offline_refusal()),
             ControlRequest::Preview { command } => {
-                member.request_for_client(now, client, RequestSubject::Command(command))
+                member.request_for_client(now, client, ClientQuestion::Command(command))
             }
             ControlRequest::Override { edit } => changes::apply_override(member, now, client, edit),
             ControlRequest::SetAttribute { attribute } => changes::set_attribute(member, now, client, attribute, false),
@@ -183,9 +197,8 @@ impl Node {
 
     /// Requests the problems for the alerts. Another thread derives them.
     pub(crate) fn request_problems(&mut self, now: Moment) {
-        if !self.member.questions.is_open(Requester::Alerts) {
-            let subject = RequestSubject::Problems(Box::new(self.summary_source(now)));
-            self.member.ask_scheduler(now, Requester::Alerts, subject).ok();
+        if !self.member.questions.awaits_problems {
+            self.member.ask_scheduler(now, Question::Problems(Box::new(self.summary_source(now)))).ok();
         }
     }
 

@@ -8,7 +8,7 @@ use crate::planning::{LastPlan, Part, Situation};
 use crate::preview::command::{check_reboot, on_changed_part, preview_changes, preview_command};
 use crate::preview::rebalance::end_move;
 use crate::preview::what_if::{
-    check_move, completed_move, plan_for_clients, preview_file, refusal_response, unsafe_refusal,
+    check_move, completed_move, plan_for_clients, preview_file, refusal_response, unsafe_refusal, with_reasons,
 };
 use crate::shell::ClientId;
 use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
@@ -24,34 +24,98 @@ use std::sync::Arc;
 /// Maximum number of open requests by the clients of one user. Each holds a copy of the CIB.
 const MAX_CLIENT_REQUESTS: usize = 16;
 
-/// Recipient of a result of the scheduler.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Requester {
-    /// The DC, which runs the plan.
-    Dc,
-    /// Clients that wait for the summary, which shows this plan of the DC.
-    People(PlanNumber),
-    /// A single client.
-    Client(ClientId),
-    /// The DC, which ends temporary moves.
-    Moves,
-    /// The DC, which reboots the next node.
-    Reboots,
-    /// The DC, which sends alerts about problems.
-    Alerts,
-    /// This member, which must check a cluster file.
-    Member,
+/// Question to the scheduler's thread, with its recipient. [`SchedulerAnswer`] has the same variants.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum Question {
+    /// Plan that the DC runs.
+    #[serde(skip)]
+    DcPlan,
+    /// Plan with reasons, for the summaries that follow this plan of the DC. The DC passes its own, if that will do.
+    #[serde(skip)]
+    SummaryPlan(PlanNumber, Option<Arc<LastPlan>>),
+    /// Problems in this state, for the alerts of the DC.
+    #[serde(skip)]
+    Problems(Box<crate::summary::SummarySource>),
+    /// Temporary move or move of a rebalance that is complete, and that the DC can end.
+    EndedMove,
+    /// Check whether the DC may give the next node its turn: a change of the first state to the second.
+    NextReboot(Box<Reboots>, Box<Reboots>),
+    /// Content of a cluster file that another member has sent.
+    Parse(String, Box<FileUse>),
+    /// Question of one client.
+    OfClient(ClientId, ClientQuestion),
+}
+
+/// Work of a member that waits until a cluster file is parsed.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum FileUse {
+    /// Check of this host, with the validation of new parameters.
+    HostCheck(CheckId, HostNeeds),
+    /// Consent of this member.
+    Consent,
+}
+
+/// Question of one client.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum ClientQuestion {
+    /// Content of the cluster file in this request.
+    Parse(String, Box<ControlRequest>),
+    /// Consequences of applying this cluster file.
+    File(String),
+    /// Consequences of this command.
+    Command(PreviewCommand),
+    /// Consequences of these changes in the view with this ring number, or their refusal.
+    Changes(Vec<CibChange>, u64),
+    /// Check of a move. If it is possible, it is submitted.
+    Move(OverrideEdit),
+    /// Like [`Question::NextReboot`], for the first node.
+    Reboot(Box<Reboots>, Box<Reboots>),
+}
+
+/// SchedulerAnswer to the [`Question`] with the same name.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum SchedulerAnswer {
+    /// Plan, or the reason why there is no safe one. If it has actions, the request follows.
+    #[serde(skip)]
+    DcPlan(Result<Arc<LastPlan>, RefusedChange>, Option<Box<SchedulerRequest>>),
+    #[serde(skip)]
+    SummaryPlan(PlanNumber, Option<Arc<LastPlan>>),
+    /// Problems, and the time after which they can change without any event. They are those of the plan.
+    #[serde(skip)]
+    Problems((Vec<api::problem::Problem>, Option<std::time::Duration>), Option<Arc<LastPlan>>),
+    EndedMove(Option<OverrideEdit>),
+    NextReboot(Result<CibChange, RefusedChange>),
+    Parse(String, Box<FileUse>),
+    OfClient(ClientId, ClientAnswer),
+}
+
+/// Next step for a client.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum ClientAnswer {
+    /// The client gets this response.
+    Respond(ControlResponse),
+    /// This change is submitted for it.
+    Submit(CibChange),
+    /// Its request continues with the parsed file.
+    Continue(Box<ControlRequest>),
 }
 
 /// Open requests to the scheduler.
 #[derive(Debug, Default)]
 pub(crate) struct OpenRequests {
     last: u64,
-    open: BTreeMap<u64, Requester>,
+    /// Clients that wait, by the numbers of their requests.
+    clients: BTreeMap<u64, ClientId>,
+    /// Set while a [`Question::SummaryPlan`] is open.
+    pub(crate) awaits_summary_plan: bool,
+    /// Set while a [`Question::Problems`] is open.
+    pub(crate) awaits_problems: bool,
     /// Number of plans that this node has requested so far.
     pub(crate) plans: u64,
-    /// Last plans for the DC and for clients, which the next ones update.
-    pub(crate) last_plans: [Option<Arc<LastPlan>>; 2],
+    /// Last plan for the DC, which the next one updates.
+    pub(crate) dc_plan: Option<Arc<LastPlan>>,
+    /// Last plan with reasons, which the next one updates.
+    pub(crate) summary_plan: Option<Arc<LastPlan>>,
 }
 
 impl OpenRequests {
@@ -59,28 +123,42 @@ impl OpenRequests {
         self.last + 1
     }
 
-    pub(crate) fn add(&mut self, requester: Requester, request: &mut SchedulerRequest) {
-        let [for_dc, for_clients] = self.last_plans.clone();
-        request.last_plan = match requester {
-            Requester::Dc => for_dc,
-            Requester::People(_) | Requester::Alerts => for_clients,
-            _ => for_dc.or(for_clients),
+    pub(crate) fn add(&mut self, request: &mut SchedulerRequest) {
+        let any_plan = || self.dc_plan.clone().or(self.summary_plan.clone());
+        let is_new_plan;
+        (request.last_plan, is_new_plan) = match &request.question {
+            Question::DcPlan => (self.dc_plan.clone(), true),
+            Question::SummaryPlan(_, of_dc) => (self.summary_plan.clone(), of_dc.is_none()),
+            Question::Problems(_) => (self.summary_plan.clone(), false),
+            Question::Parse(..) | Question::OfClient(_, ClientQuestion::Parse(..)) => (None, false),
+            Question::EndedMove | Question::NextReboot(..) | Question::OfClient(..) => (any_plan(), true),
         };
+        self.awaits_summary_plan |= matches!(request.question, Question::SummaryPlan(..));
+        self.awaits_problems |= matches!(request.question, Question::Problems(_));
+        self.clients.extend(request.client().map(|client| (request.number, client)));
+        self.plans += u64::from(is_new_plan);
         self.last = request.number;
-        self.plans += u64::from(!matches!(request.about, RequestSubject::Parse(..) | RequestSubject::Problems(_)));
-        self.open.insert(request.number, requester);
     }
 
-    /// Removes the request that has this result. Returns its sender, unless that has left.
-    pub(crate) fn close(&mut self, result: &SchedulerResult) -> Option<Requester> {
-        self.open.remove(&result.number)
+    /// Ends the request that has this result, and keeps its plan. Returns `false` if its client has left.
+    pub(crate) fn close(&mut self, result: &SchedulerResult) -> bool {
+        match &result.answer {
+            SchedulerAnswer::DcPlan(plan, _) => self.dc_plan = plan.clone().ok().or(self.dc_plan.take()),
+            SchedulerAnswer::SummaryPlan(_, plan) => {
+                (self.awaits_summary_plan, self.summary_plan) = (false, plan.clone().or(self.summary_plan.take()));
+            }
+            SchedulerAnswer::Problems(_, plan) => {
+                (self.awaits_problems, self.summary_plan) = (false, plan.clone().or(self.summary_plan.take()));
+            }
+            SchedulerAnswer::OfClient(..) => return self.clients.remove(&result.number).is_some(),
+            SchedulerAnswer::EndedMove(_) | SchedulerAnswer::NextReboot(_) | SchedulerAnswer::Parse(..) => {}
+        }
+        true
     }
 
     /// Checks that a user may send another request. `is_user` selects the clients of this user.
     pub(crate) fn check_limit(&self, me: &NodeId, is_user: impl Fn(ClientId) -> bool) -> Result<(), RefusedChange> {
-        let of_user =
-            self.open.values().filter(|requester| matches!(requester, Requester::Client(client) if is_user(*client)));
-        if of_user.count() < MAX_CLIENT_REQUESTS {
+        if self.clients.values().filter(|client| is_user(**client)).count() < MAX_CLIENT_REQUESTS {
             return Ok(());
         }
         let message = format!("{me} is already processing {MAX_CLIENT_REQUESTS} previews and moves for this user");
@@ -89,65 +167,15 @@ impl OpenRequests {
 
     /// Removes the requests of a client that has left.
     pub(crate) fn remove_client(&mut self, client: ClientId) {
-        self.open.retain(|_, requester| *requester != Requester::Client(client));
+        self.clients.retain(|_, waiting| *waiting != client);
     }
-
-    /// Returns `true` if a requester waits for a result.
-    pub(crate) fn is_open(&self, requester: Requester) -> bool {
-        self.open.values().any(|it| *it == requester)
-    }
-
-    /// Returns `true` if a plan for the summary is being made.
-    pub(crate) fn has_summary_request(&self) -> bool {
-        self.open.values().any(|requester| matches!(requester, Requester::People(_)))
-    }
-}
-
-/// Subject of a request to the scheduler.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum RequestSubject {
-    /// Plan for the DC.
-    Plan,
-    /// Plan with the reasons why resources run nowhere.
-    Reasons,
-    /// Content of this cluster file, which the controller keeps.
-    Parse(String, Box<FileUse>),
-    /// Problems in this state, with a new plan.
-    #[serde(skip)]
-    Problems(Box<crate::summary::SummarySource>),
-    /// Consequences of applying this cluster file.
-    File(String),
-    /// Consequences of this command.
-    Command(PreviewCommand),
-    /// Consequences of these changes in the view with this ring number, or their refusal.
-    Changes(Vec<CibChange>, u64),
-    /// Search for a temporary move that is complete (`paceline resource move` without `--keep`, or `rebalance`).
-    EndedMove,
-    /// Check of a move. If it is possible, it is submitted.
-    Move(OverrideEdit),
-    /// Check whether a node can reboot without an outage. If so, the change of the first state to the second is
-    /// submitted, in which the node has its turn.
-    Reboot(Box<Reboots>, Box<Reboots>),
-}
-
-/// Work that waits until a cluster file is parsed.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum FileUse {
-    /// Request of a client.
-    Request(ControlRequest),
-    /// Check of this host, with the validation of new parameters.
-    HostCheck(CheckId, HostNeeds),
-    /// Consent of this member.
-    Consent,
 }
 
 /// Request to the scheduler. The request of a client can be serialized for another process.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SchedulerRequest {
     number: u64,
-    #[serde(skip)]
-    client: Option<ClientId>,
-    about: RequestSubject,
+    question: Question,
     cib: Cib,
     members: BTreeSet<NodeId>,
     dc: Option<NodeId>,
@@ -162,50 +190,22 @@ pub struct SchedulerRequest {
     part: Option<Part>,
 }
 
-/// Content of a [`SchedulerResult`].
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum ResultContent {
-    /// Schedule, or the reason why there is no safe one.
-    #[serde(skip)]
-    Schedule(Result<Arc<LastPlan>, RefusedChange>),
-    /// Problems, and the time after which they can change without any event. They are those of the plan.
-    #[serde(skip)]
-    Problems((Vec<api::problem::Problem>, Option<std::time::Duration>), Option<Arc<LastPlan>>),
-    /// Subject of a request to parse a file.
-    Parsed(String, Box<FileUse>),
-    /// Response to a client.
-    Response(ControlResponse),
-    /// Change that a client requested, or the reason for refusing it.
-    Change(Result<CibChange, RefusedChange>),
-    /// Temporary move that is complete, if any.
-    Ended(Option<OverrideEdit>),
-}
-
 /// Result of a [`SchedulerRequest`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SchedulerResult {
     pub(crate) number: u64,
-    pub(crate) content: ResultContent,
+    pub(crate) answer: SchedulerAnswer,
     /// File that was planned, which will probably be applied next.
     #[serde(skip)]
     pub(crate) file: Option<ProposedFile>,
-    /// Request for a plan of the DC that has actions.
-    #[serde(skip)]
-    pub(crate) input: Option<Box<SchedulerRequest>>,
 }
 
 impl SchedulerRequest {
     /// Creates a request about the present situation.
-    pub(crate) fn new(
-        number: u64,
-        requester: Requester,
-        about: RequestSubject,
-        situation: &Situation<'_>,
-    ) -> SchedulerRequest {
+    pub(crate) fn new(number: u64, question: Question, situation: &Situation<'_>) -> SchedulerRequest {
         SchedulerRequest {
             number,
-            client: if let Requester::Client(client) = requester { Some(client) } else { None },
-            about,
+            question,
             cib: situation.cib.clone(),
             members: situation.members.clone(),
             dc: situation.dc.cloned(),
@@ -226,7 +226,7 @@ impl SchedulerRequest {
     /// Returns the client that waits for the result, if any.
     #[must_use]
     pub fn client(&self) -> Option<ClientId> {
-        self.client
+        if let Question::OfClient(client, _) = self.question { Some(client) } else { None }
     }
 
     /// Removes a pending order from the situation, so that the plan does not wait for its result.
@@ -246,22 +246,21 @@ impl SchedulerRequest {
         self
     }
 
-    /// Returns a refusal as the result of a client's request.
+    /// Returns a refusal as the result of the request of this client.
     #[must_use]
-    pub fn refuse(&self, message: String, hint: &str) -> SchedulerResult {
-        let refused = RefusedChange::new(Refusal::Unavailable, message, Some(hint));
+    pub fn refuse(&self, client: ClientId, message: String, hint: &str) -> SchedulerResult {
+        let refused = refusal_response(RefusedChange::new(Refusal::Unavailable, message, Some(hint)));
         SchedulerResult {
             number: self.number,
-            content: ResultContent::Response(refusal_response(refused)),
+            answer: SchedulerAnswer::OfClient(client, ClientAnswer::Respond(refused)),
             file: None,
-            input: None,
         }
     }
 
     /// Returns `true` if the cluster waits for the result, and not only a client.
     #[must_use]
     pub fn is_urgent(&self) -> bool {
-        matches!(self.about, RequestSubject::Plan | RequestSubject::Parse(..)) && self.client.is_none()
+        matches!(self.question, Question::DcPlan | Question::Parse(..))
     }
 
     /// Returns the input of the scheduler, for `paceline explain`. Takes long in a large cluster.
@@ -289,67 +288,82 @@ impl SchedulerRequest {
     /// Runs the scheduler. Takes long in a large cluster.
     #[must_use]
     pub fn process(mut self) -> SchedulerResult {
-        let about = std::mem::replace(&mut self.about, RequestSubject::Plan);
-        let (is_for_dc, last_plan) = (matches!(about, RequestSubject::Plan), self.last_plan.take());
-        let (situation, last) = (self.situation(), last_plan.as_deref());
-        let (mut file, mut part) = (None, None);
-        let content = match about {
-            RequestSubject::Plan => {
-                let result = LastPlan::update(last, &situation, |it| plan_with_steps(it, Pace::Real));
-                ResultContent::Schedule(result.map_err(unsafe_refusal).map(|(plan, planned)| {
-                    part = planned;
-                    Arc::new(plan)
-                }))
-            }
-            RequestSubject::Reasons => ResultContent::Schedule(plan_for_clients(last, &situation)),
-            RequestSubject::Problems(mut source) => {
-                source.plan = plan_for_clients(last, &situation).ok();
-                ResultContent::Problems(source.to_problems(), source.plan)
-            }
-            RequestSubject::Parse(text, next) => match ProposedFile::parse(&text, &self.cib) {
-                Err(problems) if self.client.is_some() => {
-                    ResultContent::Response(ControlResponse::Invalid { problems })
+        let (question, last_plan) = (std::mem::replace(&mut self.question, Question::DcPlan), self.last_plan.take());
+        let (situation, last, number, mut file) = (self.situation(), last_plan.as_deref(), self.number, None);
+        let answer = match question {
+            Question::DcPlan => match LastPlan::update(last, &situation, |it| plan_with_steps(it, Pace::Real)) {
+                Ok((plan, part)) => {
+                    let decision =
+                        (!plan.schedule.graph.is_empty()).then(|| Box::new(SchedulerRequest { part, ..self }));
+                    SchedulerAnswer::DcPlan(Ok(Arc::new(plan)), decision)
                 }
-                parsed => {
-                    file = parsed.ok();
-                    ResultContent::Parsed(text, next)
-                }
+                Err(bug) => SchedulerAnswer::DcPlan(Err(unsafe_refusal(bug)), None),
             },
-            RequestSubject::File(text) => ResultContent::Response(match ProposedFile::parse(&text, &self.cib) {
-                Ok(parsed) => preview_file(last, &situation, file.insert(parsed)).unwrap_or_else(refusal_response),
-                Err(problems) => ControlResponse::Invalid { problems },
-            }),
-            RequestSubject::Command(command) => {
-                let preview = preview_command(&situation, &command).map(ControlResponse::Preview);
-                ResultContent::Response(preview.unwrap_or_else(refusal_response))
+            Question::SummaryPlan(number, Some(of_dc)) => {
+                SchedulerAnswer::SummaryPlan(number, Some(with_reasons(last, &of_dc)))
             }
-            RequestSubject::Changes(changes, view) => {
-                let preview = on_changed_part(last, &situation, &changes, |it| preview_changes(it, &changes, view));
-                ResultContent::Response(preview.map(ControlResponse::Preview).unwrap_or_else(refusal_response))
+            Question::SummaryPlan(number, None) => {
+                SchedulerAnswer::SummaryPlan(number, plan_for_clients(last, &situation).ok())
             }
-            RequestSubject::EndedMove => {
+            Question::Problems(mut source) => {
+                source.plan = plan_for_clients(last, &situation).ok();
+                SchedulerAnswer::Problems(source.to_problems(), source.plan)
+            }
+            Question::EndedMove => {
                 let moves = situation.cib.durable.overrides.passing_moves.iter().map(ToString::to_string);
                 let widen =
                     |scope: Scope| situation.cib.touched_since(situation.cib, scope.into_iter().chain(moves).collect());
                 let find =
                     |it: &Situation<'_>, _: Option<&Scope>| Ok::<_, ()>(end_move(it).or_else(|| completed_move(it)));
-                ResultContent::Ended(LastPlan::preview(last, &situation, widen, find).unwrap_or_default())
+                SchedulerAnswer::EndedMove(LastPlan::preview(last, &situation, widen, find).unwrap_or_default())
             }
-            RequestSubject::Move(edit) => {
-                let change = [CibChange::Override(edit.clone())];
-                let checked = on_changed_part(last, &situation, &change, |it| check_move(it, &edit));
-                ResultContent::Change(checked.map(|()| CibChange::Override(edit)))
+            Question::NextReboot(before, after) => SchedulerAnswer::NextReboot(next_reboot(&situation, before, *after)),
+            Question::Parse(text, next) => {
+                file = ProposedFile::parse(&text, &self.cib).ok();
+                SchedulerAnswer::Parse(text, next)
             }
-            RequestSubject::Reboot(before, after) => {
-                let after = check_reboot(&situation, *after).map(Box::new);
-                ResultContent::Change(after.map(|after| CibChange::Reboots { before, after }))
+            Question::OfClient(client, question) => {
+                let answer = answer_client(question, last, &situation, &mut file);
+                SchedulerAnswer::OfClient(
+                    client,
+                    answer.unwrap_or_else(|it| ClientAnswer::Respond(refusal_response(it))),
+                )
             }
         };
-        let is_decision =
-            is_for_dc && matches!(&content, ResultContent::Schedule(Ok(it)) if !it.schedule.graph.is_empty());
-        self.part = part;
-        SchedulerResult { number: self.number, content, file, input: is_decision.then(|| Box::new(self)) }
+        SchedulerResult { number, answer, file }
     }
+}
+
+/// Sets `file` if the question has a valid cluster file.
+fn answer_client(
+    question: ClientQuestion,
+    last: Option<&LastPlan>,
+    situation: &Situation<'_>,
+    file: &mut Option<ProposedFile>,
+) -> Result<ClientAnswer, RefusedChange> {
+    let respond = |preview| ClientAnswer::Respond(ControlResponse::Preview(preview));
+    let invalid = |problems| Ok(ClientAnswer::Respond(ControlResponse::Invalid { problems }));
+    match question {
+        ClientQuestion::Parse(text, request) => ProposedFile::parse(&text, situation.cib).map_or_else(invalid, |it| {
+            *file = Some(it);
+            Ok(ClientAnswer::Continue(request))
+        }),
+        ClientQuestion::File(text) => ProposedFile::parse(&text, situation.cib)
+            .map_or_else(invalid, |it| preview_file(last, situation, file.insert(it)).map(ClientAnswer::Respond)),
+        ClientQuestion::Command(command) => preview_command(situation, &command).map(respond),
+        ClientQuestion::Changes(changes, view) => {
+            on_changed_part(last, situation, &changes, |it| preview_changes(it, &changes, view)).map(respond)
+        }
+        ClientQuestion::Move(edit) => {
+            on_changed_part(last, situation, &[CibChange::Override(edit.clone())], |it| check_move(it, &edit))?;
+            Ok(ClientAnswer::Submit(CibChange::Override(edit)))
+        }
+        ClientQuestion::Reboot(before, after) => next_reboot(situation, before, *after).map(ClientAnswer::Submit),
+    }
+}
+
+fn next_reboot(situation: &Situation<'_>, before: Box<Reboots>, after: Reboots) -> Result<CibChange, RefusedChange> {
+    Ok(CibChange::Reboots { before, after: Box::new(check_reboot(situation, after)?) })
 }
 
 /// Ring number of a view, and the number of a plan of its DC.

@@ -22,8 +22,8 @@ pub(crate) struct LastPlan {
     pub(crate) cib: Cib,
     view: (BTreeSet<NodeId>, Option<NodeId>, Quorum),
     wall_ms: u64,
-    /// `true` if the cluster has waited for nodes.
-    is_early: bool,
+    waiting_for_nodes: bool,
+    is_cold_start: bool,
 }
 
 /// Some components of the cluster.
@@ -56,21 +56,54 @@ impl LastPlan {
             Some((last.schedule.replace(&part.scope, schedule), Some(part)))
         });
         let (schedule, part) = partial.map_or_else(|| plan(situation).map(|it| (it, None)), Ok)?;
-        let new = LastPlan {
+        Ok((LastPlan::new(schedule, situation), part))
+    }
+
+    fn new(schedule: Schedule, situation: &Situation<'_>) -> LastPlan {
+        LastPlan {
             schedule: Arc::new(schedule),
             rows: Rows::new(),
             cib: situation.cib.clone(),
             view: (situation.members.clone(), situation.dc.cloned(), situation.quorum.clone()),
             wall_ms: situation.wall_ms,
-            is_early: situation.waiting_for_nodes || situation.is_cold_start,
-        };
-        Ok((new, part))
+            waiting_for_nodes: situation.waiting_for_nodes,
+            is_cold_start: situation.is_cold_start,
+        }
+    }
+
+    /// Returns the situation for which this plan was made.
+    pub(crate) fn situation(&self) -> Situation<'_> {
+        let LastPlan { cib, view: (members, dc, quorum), wall_ms, waiting_for_nodes, is_cold_start, .. } = self;
+        let (wall_ms, waiting_for_nodes, is_cold_start) = (*wall_ms, *waiting_for_nodes, *is_cold_start);
+        Situation { cib, members, dc: dc.as_ref(), quorum, wall_ms, waiting_for_nodes, is_cold_start, others: None }
+    }
+
+    /// Returns `true` if this plan may depend on the pace of roll-outs.
+    pub(crate) fn may_have_steps(&self) -> bool {
+        !self.cib.durable.roll_outs.is_empty() || self.schedule.continues || self.schedule.steps.is_some()
+    }
+
+    /// Like [`LastPlan::update`], but `complete` gets the schedule of this plan instead of making one.
+    pub(crate) fn reuse(
+        &self,
+        last: Option<&LastPlan>,
+        complete: impl Fn(&Situation<'_>, Schedule) -> Schedule,
+    ) -> (LastPlan, Option<Part>) {
+        let situation = self.situation();
+        let partial = last.and_then(|last| {
+            let scope = &last.touched(&situation)? | self.schedule.unsettled.as_ref()?;
+            let part = last.part(self.cib.touched_since(&self.cib, scope)?);
+            let schedule = part.with_situation(&situation, |it| complete(it, self.schedule.select(&part.scope)));
+            Some((last.schedule.replace(&part.scope, schedule), Some(part)))
+        });
+        let (schedule, part) = partial.unwrap_or_else(|| (complete(&situation, Schedule::clone(&self.schedule)), None));
+        (LastPlan::new(schedule, &situation), part)
     }
 
     /// Returns the components for which this plan may not hold in a situation; `None` for all.
     pub(crate) fn touched(&self, now: &Situation<'_>) -> Option<Scope> {
         let (members, dc, _) = &self.view;
-        let is_early = self.is_early || now.waiting_for_nodes || now.is_cold_start;
+        let is_early = self.waiting_for_nodes || self.is_cold_start || now.waiting_for_nodes || now.is_cold_start;
         let is_same = (members, dc.as_ref()) == (now.members, now.dc) && !is_early;
         self.touched_in(now.cib, now.quorum, now.wall_ms).filter(|_| is_same)
     }

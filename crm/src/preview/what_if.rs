@@ -5,7 +5,7 @@ use super::trial::{Trial, assume_scores, has_primary};
 use crate::host_check::HostNeeds;
 use crate::planning::effects::operations;
 use crate::planning::roll_out::{Pace, is_on, plan_with_steps};
-use crate::planning::{self, LastPlan, Situation, exclusion_reason, unmanaged_at};
+use crate::planning::{self, LastPlan, Part, Situation, exclusion_reason, unmanaged_at};
 use crate::schedule::{Details, MisplacedResource, Places, Schedule, TargetPlace, format_reasons};
 use crate::summary::{derive_rows, is_managed, misplaced_resources};
 use api::control::{ControlResponse, PlannedAction, Refusal};
@@ -18,20 +18,33 @@ use std::sync::Arc;
 
 /// Returns the plan for the summary, with its rows.
 pub(crate) fn plan_for_clients(last: Option<&LastPlan>, now: &Situation<'_>) -> Result<Arc<LastPlan>, RefusedChange> {
-    let (mut plan, part) = LastPlan::update(last, now, schedule_with_reasons)?;
-    let known = last.zip(part.as_ref().map(|it| &it.scope));
+    Ok(with_rows(last, LastPlan::update(last, now, schedule_with_reasons)?))
+}
+
+/// Like [`plan_for_clients`], with the schedule and the situation of a plan of the DC.
+pub(crate) fn with_reasons(last: Option<&LastPlan>, of_dc: &LastPlan) -> Arc<LastPlan> {
+    with_rows(last, of_dc.reuse(last, explain_schedule))
+}
+
+fn with_rows(last: Option<&LastPlan>, (mut plan, part): (LastPlan, Option<Part>)) -> Arc<LastPlan> {
+    let (now, known) = (plan.situation(), last.zip(part.as_ref().map(|it| &it.scope)));
     plan.rows = derive_rows(now.cib, Some(&plan.schedule), (now.quorum.quorate, now.wall_ms), known);
-    Ok(Arc::new(plan))
+    Arc::new(plan)
 }
 
 /// Returns the schedule, with the reasons why resources run nowhere or stay where they should not be.
 pub(crate) fn schedule_with_reasons(situation: &Situation<'_>) -> Result<Schedule, RefusedChange> {
-    let mut schedule = add_reasons(situation, run_scheduler(situation)?);
+    Ok(explain_schedule(situation, run_scheduler(situation)?))
+}
+
+/// Like [`add_reasons`]. The resources that need such a reason count as unsettled, so that it stays true.
+fn explain_schedule(situation: &Situation<'_>, schedule: Schedule) -> Schedule {
+    let mut schedule = add_reasons(situation, schedule);
     let Details { staying, after_jobs, if_managed, unpromoted, outdated } = &schedule.details;
     let names = staying.keys().chain(after_jobs.keys()).chain(if_managed.keys()).chain(unpromoted.keys());
     let names = names.chain(outdated.keys().map(|it| &it.1)).map(|it| it.base_name().to_owned());
     schedule.unsettled = schedule.unsettled.take().map(|it| it.into_iter().chain(names).collect());
-    Ok(schedule)
+    schedule
 }
 
 /// Adds to a schedule the reasons why resources run nowhere, or stay where they should not be.

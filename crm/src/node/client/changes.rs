@@ -3,7 +3,7 @@
 use crate::node::Member;
 use crate::node::member::Answer;
 use crate::node::member::clients::unsynced_refusal;
-use crate::node::scheduler_request::RequestSubject;
+use crate::node::scheduler_request::ClientQuestion;
 use crate::planning::{frozen_at, unmanaged_at};
 use crate::preview::what_if::needs_move_check;
 use crate::schedule::Wait;
@@ -191,7 +191,7 @@ fn check_override(member: &Member, edit: &OverrideEdit) -> Result<(), RefusedCha
 pub(crate) fn apply_override(member: &mut Member, now: Moment, client: ClientId, edit: OverrideEdit) -> Answer {
     check_override(member, &edit)?;
     if needs_move_check(member.cib(), &edit) {
-        return member.request_for_client(now, client, RequestSubject::Move(edit));
+        return member.request_for_client(now, client, ClientQuestion::Move(edit));
     }
     member.submit(now, client, CibChange::Override(edit))
 }

@@ -5,7 +5,7 @@ use super::changes;
 use crate::node::Member;
 use crate::node::member::Answer;
 use crate::node::member::clients::unsynced_refusal;
-use crate::node::scheduler_request::RequestSubject;
+use crate::node::scheduler_request::ClientQuestion;
 use crate::node::shutdown::{daemon_restart, reboot};
 use crate::shell::{ClientId, Moment};
 use api::RefusedChange;
@@ -22,7 +22,7 @@ pub(crate) fn request(member: &mut Member, now: Moment, client: ClientId, reques
     }
     let subject = find_subject(member, now, client, request)?;
     // A secret changes no plan. It only lets actions begin that have waited for it.
-    if let RequestSubject::Changes(changes, _) = &subject
+    if let ClientQuestion::Changes(changes, _) = &subject
         && let [CibChange::Secret(name, value)] = &changes[..]
     {
         let changed = cib::check_secret(member.cib(), name, value.as_ref())?;
@@ -36,11 +36,11 @@ fn find_subject(
     now: Moment,
     client: ClientId,
     request: ControlRequest,
-) -> Result<RequestSubject, RefusedChange> {
+) -> Result<ClientQuestion, RefusedChange> {
     let changes = match request {
         ControlRequest::Apply { text, base, .. } => {
             changes::check_apply(member, &text, base)?;
-            return Ok(RequestSubject::File(text));
+            return Ok(ClientQuestion::File(text));
         }
         ControlRequest::Leave { nodes, .. } => {
             nodes.iter().try_for_each(|it| member.cib().cluster().check_node(it))?;
@@ -54,5 +54,5 @@ fn find_subject(
         request => vec![changes::checked_change(member, now, client, request)?],
     };
     let view = member.view().ok_or_else(|| unsynced_refusal(&member.controller.awaited_members()))?.ring.number;
-    Ok(RequestSubject::Changes(changes, view))
+    Ok(ClientQuestion::Changes(changes, view))
 }

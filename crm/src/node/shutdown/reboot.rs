@@ -2,7 +2,7 @@
 //! node itself runs the command and reboots its host.
 
 use crate::node::member::Answer;
-use crate::node::scheduler_request::{RequestSubject, Requester};
+use crate::node::scheduler_request::{ClientQuestion, Question};
 use crate::node::{Effect, InvocationKey, Member};
 use crate::reboot_command::{COMMAND_TIMEOUT, preparation_invocation, preparation_problem};
 use crate::shell::{ClientId, Moment};
@@ -101,8 +101,8 @@ impl RebootProgress {
             Some(_) => None,
         };
         let Some(next) = next else { return };
-        let subject = RequestSubject::Reboot(Box::new(reboots.clone()), Box::new(next));
-        if member.ask_scheduler(now, Requester::Reboots, subject).is_ok() {
+        let question = Question::NextReboot(Box::new(reboots.clone()), Box::new(next));
+        if member.ask_scheduler(now, question).is_ok() {
             (self.directed, self.checked) = (Some(reboots.clone()), state);
         }
     }
@@ -198,7 +198,7 @@ pub(crate) fn request(
     let after = Box::new(requested_state(member, now, client, remote, action)?);
     let before = Box::new(member.cib().durable.reboots.clone());
     if begins {
-        member.request_for_client(now, client, RequestSubject::Reboot(before, after))
+        member.request_for_client(now, client, ClientQuestion::Reboot(before, after))
     } else {
         member.submit(now, client, CibChange::Reboots { before, after })
     }

@@ -63,7 +63,7 @@ impl ShutdownStall {
                 false
             }
             ShutdownStall::Perhaps(at) => at <= now.at,
-            ShutdownStall::Asked => !member.questions.has_summary_request(),
+            ShutdownStall::Asked => !member.questions.awaits_summary_plan,
             ShutdownStall::Reported(_) => false,
         };
         if !due {

@@ -63,10 +63,10 @@ fn plans(clients: u64) -> BTreeMap<String, u64> {
 
 #[test]
 #[ignore = "slow"]
-fn clients_cause_at_most_one_plan_on_a_member_for_each_plan_of_the_dc() {
+fn no_plan_is_made_because_somebody_looks() {
     let alone = plans(0);
     let watched = plans(5);
-    assert!(watched["alpha"] <= 2 * alone["alpha"] + 1, "the DC makes its own plans too");
+    assert_eq!(watched["alpha"], alone["alpha"], "the DC reuses its own plan");
     for member in ["beta", "gamma"] {
         assert_eq!(alone[member], 0);
         // At most one plan at the start, and one after each plan of the DC.

@@ -23,7 +23,7 @@ const MAX_VALUE: usize = 60;
 /// Returns one line per difference, in a stable order; empty if the configurations are equivalent.
 #[must_use]
 pub fn diff(old: &Config, new: &Config) -> Vec<String> {
-    let renames = old.renamed_in(new);
+    let renames = crate::FileChange::between(old, new).renames;
     let mut sentences: Vec<String> =
         renames.iter().map(|(old, new)| describe_rename(old.as_str(), new.as_str())).collect();
     let old = &old.with_names(&renames);

@@ -1,11 +1,9 @@
 //! Connected components of the constraint graph. Resources are in one component if a group, a clone or a constraint
 //! joins them. An event in one component causes no action in another, so each can be planned alone.
 
-use crate::written::{Configuration, Resource, Tag};
-use crate::{
-    Colocation, Config, Constraints, Location, LocationSubject, OrderConstraint, ResourceId, ResourceSet,
-    TicketConstraint,
-};
+use crate::entry::Entry;
+use crate::written::{Configuration, Tag};
+use crate::{Config, Constraints, ResourceId};
 use petgraph::unionfind::UnionFind;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,59 +14,14 @@ pub type Scope = BTreeSet<String>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Components(BTreeMap<String, usize>);
 
-/// Entry of a cluster file that joins resources.
-trait Link: Clone + PartialEq {
-    /// Returns the names in the entry; none for a `pattern`, which applies to each resource alone.
-    fn names(&self) -> Vec<&str>;
-}
-
-fn with_sets<'n>(own: &[&'n String], sets: &'n [ResourceSet]) -> Vec<&'n str> {
-    let all = own.iter().copied().chain(sets.iter().flat_map(|set| &set.members));
-    all.filter(|name| !name.is_empty()).map(|name| name.split_once(':').map_or(&**name, |it| it.0)).collect()
-}
-
-impl Link for Resource {
-    fn names(&self) -> Vec<&str> {
-        self.with_contents().into_iter().map(|it| it.id.as_str()).collect()
-    }
-}
-
-impl Link for Location {
-    fn names(&self) -> Vec<&str> {
-        match &self.subject {
-            LocationSubject::Resource(name) => with_sets(&[name], &[]),
-            LocationSubject::Sets(sets) => with_sets(&[], sets),
-            LocationSubject::Pattern { .. } => Vec::new(),
-        }
-    }
-}
-
-impl Link for Colocation {
-    fn names(&self) -> Vec<&str> {
-        with_sets(&[&self.dependent, &self.primary], &self.sets)
-    }
-}
-
-impl Link for OrderConstraint {
-    fn names(&self) -> Vec<&str> {
-        with_sets(&[&self.first, &self.then], &self.sets)
-    }
-}
-
-impl Link for TicketConstraint {
-    fn names(&self) -> Vec<&str> {
-        with_sets(&[&self.resource], &self.sets)
-    }
-}
-
 impl Components {
     /// Finds the components of a configuration.
     #[must_use]
     pub fn new(written: &Configuration) -> Components {
         let Constraints { locations, colocations, orders, tickets } = &written.constraints;
-        let mut links = Vec::from_iter(locations.iter().map(Link::names).chain(tickets.iter().map(Link::names)));
-        links.extend(colocations.iter().map(Link::names));
-        links.extend(orders.iter().map(Link::names));
+        let mut links = Vec::from_iter(locations.iter().map(Entry::names).chain(tickets.iter().map(Entry::names)));
+        links.extend(colocations.iter().map(Entry::names));
+        links.extend(orders.iter().map(Entry::names));
         // A tag or template joins its resources only if a constraint uses it. A tag can have templates.
         let mut used = BTreeSet::from_iter(links.iter().flatten().copied());
         for Tag { id, members } in &written.tags {
@@ -113,7 +66,7 @@ impl Config {
     /// Returns the cluster file with only the resources in `scope`, which must have whole components.
     #[must_use]
     pub fn select(&self, scope: &Scope) -> Config {
-        fn select<T: Link>(all: &[T], scope: &Scope) -> Vec<T> {
+        fn select<T: Entry>(all: &[T], scope: &Scope) -> Vec<T> {
             all.iter().filter(|it| it.names().first().is_none_or(|name| scope.contains(*name))).cloned().collect()
         }
         fn entries<V: Clone>(all: &BTreeMap<ResourceId, V>, scope: &Scope) -> BTreeMap<ResourceId, V> {
@@ -158,33 +111,6 @@ impl Config {
             properties: self.properties.clone(),
         }
     }
-
-    /// Returns the names in all entries that differ in another file, except in their lines. Returns `None` if a
-    /// difference concerns all resources.
-    #[must_use]
-    pub fn changed_names(&self, other: &Config) -> Option<Scope> {
-        /// Returns the names from the first difference to the last one, because the order of entries matters.
-        fn between<'t, T: Link>(one: &'t [T], other: &'t [T]) -> impl Iterator<Item = &'t str> {
-            let head = one.iter().zip(other).take_while(|(one, other)| one == other).count();
-            let ends = one[head..].iter().rev().zip(other[head..].iter().rev());
-            let tail = ends.take_while(|(one, other)| one == other).count();
-            [one, other].into_iter().flat_map(move |all| &all[head..all.len() - tail]).flat_map(Link::names)
-        }
-        let [one, other] = [self, other].map(|it| {
-            let mut config = it.clone();
-            config.written.clear_positions();
-            config
-        });
-        let (old, new) = (&one.written.constraints, &other.written.constraints);
-        let names = between(&one.written.resources, &other.written.resources)
-            .chain(between(&old.locations, &new.locations))
-            .chain(between(&old.colocations, &new.colocations))
-            .chain(between(&old.orders, &new.orders))
-            .chain(between(&old.tickets, &new.tickets));
-        let is_local = one.select(&Scope::new()) == other.select(&Scope::new())
-            && (&one.jobs, &one.written.tags) == (&other.jobs, &other.written.tags);
-        is_local.then(|| names.map(str::to_owned).collect())
-    }
 }
 
 #[cfg(test)]
@@ -215,14 +141,5 @@ mod tests {
         assert_eq!(components.complete(scope("a d")), None);
         let part = config.select(&scope("d de e"));
         assert_eq!((part.resources.len(), part.written.constraints), (2, Constraints::default()));
-    }
-
-    #[test]
-    fn an_edit_touches_only_what_it_names() {
-        let changed = |from, to| parse(FILE).changed_names(&parse(&FILE.replace(from, to)));
-        assert_eq!(changed("priority = 1", "priority = 2"), Some(scope("f")));
-        assert_eq!(changed(", after = 'b'", ""), Some(scope("b c")));
-        assert_eq!(changed("[resources]", "[resources]\nnew = { run = 'new' }"), Some(scope("new")));
-        assert_eq!(changed("[properties]", "[properties]\nstop-all-resources = true"), None);
     }
 }

@@ -42,33 +42,34 @@ impl Form {
     }
 }
 
-impl Config {
-    /// Returns the primitives that must stop before `next` can replace this configuration: they are missing in `next`,
-    /// or their instances have other names there.
-    #[must_use]
-    pub fn removed_in(&self, next: &Config) -> BTreeSet<ResourceId> {
-        let (before, after) = (self.written.forms(), next.written.forms());
-        let goes = |name: &&ResourceId| {
-            let Some(&old) = before.get(name.as_str()) else { return false };
-            after.get(name.as_str()).is_none_or(|&new| old != new && (old, new) != (Form::Single, Form::Cloned))
-        };
-        self.resources.keys().filter(goes).cloned().collect()
-    }
+/// Returns the form of each part of these outermost resources, by its name.
+pub(crate) fn forms(tops: &[Resource]) -> BTreeMap<&str, Form> {
+    let tops = tops.iter().map(|top| (top.with_contents(), Form::of(top)));
+    tops.flat_map(|(parts, form)| parts.into_iter().map(move |part| (part.id.as_str(), form))).collect()
+}
 
+/// Configuration with the outermost resource around each name, for searches that many removed resources repeat.
+struct Indexed<'c> {
+    written: &'c Configuration,
+    tops: BTreeMap<&'c str, &'c Resource>,
+}
+
+impl Config {
     /// Returns this configuration with the primitives `names` of an earlier one, disabled.
     #[must_use]
     pub fn with_removed(&self, before: &Config, names: &BTreeSet<ResourceId>) -> Config {
         let mut whole = self.clone();
         // The constraints of the earlier configuration use the old names of resources that were renamed since.
-        let mut renames = before.renamed_in(self);
+        let mut renames = crate::FileChange::between(before, self).renames;
         if names.iter().any(|removed| renames.contains_key(removed)) {
             renames.clear();
         }
         let before = &before.with_names(&renames);
-        let names = before.written.with_replaced(&self.written, names.iter().map(ResourceId::as_str).collect());
+        let indexed = Indexed::new(&before.written);
+        let names = indexed.with_replaced(&self.written, names.iter().map(ResourceId::as_str).collect());
         let removed = before.resources.iter().filter(|(name, _)| names.contains(name.as_str()));
         whole.resources.extend(removed.map(|(name, resource)| (name.clone(), resource.clone())));
-        whole.written.add_removed(&before.written, &names);
+        whole.written.add_removed(&indexed, &names);
         let bans = crate::given_nodes::bans_of_removed(&before.written, &whole.written, &names);
         whole.written.constraints.locations.extend(bans);
         whole
@@ -76,25 +77,7 @@ impl Config {
 }
 
 impl Configuration {
-    /// Returns the form of each resource, by its name.
-    pub(crate) fn forms(&self) -> BTreeMap<&str, Form> {
-        let tops = self.resources.iter().map(|top| (top.with_contents(), Form::of(top)));
-        tops.flat_map(|(parts, form)| parts.into_iter().map(move |part| (part.id.as_str(), form))).collect()
-    }
-
-    /// Extends `names` by the primitives whose new definitions are in the same resource of `next` as one of `names`.
-    /// That resource is left out as a whole.
-    fn with_replaced<'n>(&'n self, next: &'n Configuration, mut names: BTreeSet<&'n str>) -> BTreeSet<&'n str> {
-        for resource in &next.resources {
-            let parts = || resource.primitives().into_iter().map(|part| part.id.as_str());
-            if parts().any(|part| names.contains(part)) {
-                names.extend(parts().filter(|part| self.chain(part).is_some()));
-            }
-        }
-        names
-    }
-
-    fn add_removed(&mut self, before: &Configuration, names: &BTreeSet<&str>) {
+    fn add_removed(&mut self, before: &Indexed<'_>, names: &BTreeSet<&str>) {
         self.resources.retain(|top| !top.primitives().iter().any(|part| names.contains(part.id.as_str())));
         // An unmanaged resource keeps running, and so must those that it needs.
         let mut unmanaged: BTreeSet<&str> = names.iter().copied().filter(|name| before.is_unmanaged(name)).collect();
@@ -104,45 +87,75 @@ impl Configuration {
             open.extend(needed.filter(|needed| unmanaged.insert(needed)));
         }
         let names: BTreeSet<&str> = names.difference(&unmanaged).copied().collect();
-        let mut merge = Merge { whole: self, before, names: &names, containers: BTreeMap::new() };
-        for top in &before.resources {
+        let others = self.templates.iter().map(|it| &it.id).chain(self.tags.iter().map(|it| &it.id));
+        let mut used = BTreeMap::from_iter(others.map(|name| (name.clone(), None)));
+        for (at, top) in self.resources.iter().enumerate().rev() {
+            used.extend(top.with_contents().into_iter().map(|part| (part.id.clone(), Some(at))));
+        }
+        let mut merge = Merge { whole: self, used, before, names: &names, containers: BTreeMap::new() };
+        for top in &before.written.resources {
             if let Some(part) = top.reduced_to(&names) {
                 merge.add_resource(part);
             }
         }
         merge.add_constraints();
         // Nothing depends on an unmanaged resource any more, because it does not stop.
-        for mut part in before.resources.iter().filter_map(|top| top.reduced_to(&unmanaged)) {
+        for mut part in before.written.resources.iter().filter_map(|top| top.reduced_to(&unmanaged)) {
             merge.complete(&mut part, true, false);
-            merge.rename_containers(&mut part);
-            merge.whole.resources.push(part);
+            merge.add_top(part);
         }
+    }
+}
+
+impl<'c> Indexed<'c> {
+    fn new(written: &'c Configuration) -> Indexed<'c> {
+        let tops = written.resources.iter().rev();
+        let parts = tops.flat_map(|top| top.with_contents().into_iter().map(move |part| (part.id.as_str(), top)));
+        Indexed { written, tops: parts.collect() }
+    }
+
+    /// Returns the resources from the outermost one down to `name`; none for an unknown name.
+    fn chain(&self, name: &str) -> Vec<&'c Resource> {
+        self.tops.get(name).and_then(|top| top.chain(name)).unwrap_or_default()
+    }
+
+    /// Extends `names` by the primitives whose new definitions are in the same resource of `next` as one of `names`.
+    /// That resource is left out as a whole.
+    fn with_replaced<'n>(&self, next: &'n Configuration, mut names: BTreeSet<&'n str>) -> BTreeSet<&'n str> {
+        for resource in &next.resources {
+            let parts = || resource.primitives().into_iter().map(|part| part.id.as_str());
+            if parts().any(|part| names.contains(part)) {
+                names.extend(parts().filter(|part| self.tops.contains_key(part)));
+            }
+        }
+        names
     }
 
     /// Returns the primitives that must start before this one: earlier members of its group, and those of orders.
-    fn needed_by(&self, name: &str) -> Vec<&str> {
-        let chain = self.chain(name).unwrap_or_default();
+    fn needed_by(&self, name: &str) -> Vec<&'c str> {
+        let chain = self.chain(name);
         let groups = chain.iter().filter(|it| matches!(it.kind, ResourceKind::Group(_)));
         let groups = groups.map(|group| group.parts().into_iter().map(|member| member.id.as_str()).collect());
-        let orders = self.constraints.orders.iter().filter(|order| order.kind == OrderKind::Mandatory).map(|order| {
-            let pair = [&order.first, &order.then].into_iter();
-            pair.chain(order.sets.iter().flat_map(|set| &set.members)).map(String::as_str).collect::<Vec<_>>()
-        });
+        let orders =
+            self.written.constraints.orders.iter().filter(|order| order.kind == OrderKind::Mandatory).map(|order| {
+                let pair = [&order.first, &order.then].into_iter();
+                pair.chain(order.sets.iter().flat_map(|set| &set.members)).map(String::as_str).collect::<Vec<_>>()
+            });
         let earlier = groups.chain(orders).flat_map(|mut sequence: Vec<&str>| {
             sequence.truncate(sequence.iter().position(|it| chain.iter().any(|own| own.id == *it)).unwrap_or(0));
             sequence
         });
-        earlier.filter_map(|it| self.resource(it)).flat_map(Resource::primitives).map(|it| it.id.as_str()).collect()
+        earlier.filter_map(|it| self.chain(it).pop()).flat_map(Resource::primitives).map(|it| it.id.as_str()).collect()
     }
 
     /// Returns `true` if a resource is unmanaged at all times.
     fn is_unmanaged(&self, name: &str) -> bool {
-        let chain = self.chain(name).unwrap_or_default();
+        let chain = self.chain(name);
         let template = chain.last().and_then(|own| own.template.as_ref());
-        let template = self.templates.iter().filter(|it| Some(&it.id) == template);
+        let template = self.written.templates.iter().filter(|it| Some(&it.id) == template);
         let own = chain.iter().rev().copied().take(1).chain(template);
         let sets = own.chain(chain.iter().rev().copied().skip(1)).flat_map(|part| &part.meta);
-        let sets: Vec<_> = sets.chain(&self.resource_defaults).filter(|set| set.rule.is_none()).collect();
+        let sets: Vec<_> = sets.chain(&self.written.resource_defaults).filter(|set| set.rule.is_none()).collect();
         sets.iter().find_map(|set| set.values.managed) == Some(false)
             || sets.iter().find_map(|set| set.values.maintenance) == Some(true)
     }
@@ -192,7 +205,9 @@ impl StandIns {
 
 struct Merge<'m> {
     whole: &'m mut Configuration,
-    before: &'m Configuration,
+    /// Names in `whole`, each with the position of its outermost resource; `None` for templates and tags.
+    used: BTreeMap<String, Option<usize>>,
+    before: &'m Indexed<'m>,
     names: &'m BTreeSet<&'m str>,
     /// New names of the groups and clones that were added, by their old names.
     containers: BTreeMap<String, String>,
@@ -203,10 +218,11 @@ impl Merge<'_> {
     fn add_resource(&mut self, mut top: Resource) {
         self.complete(&mut top, true, true);
         if let Some(group) = top.with_contents().into_iter().find(|part| matches!(part.kind, ResourceKind::Group(_)))
-            && let chain = self.before.chain(&group.id).unwrap_or_default()
+            && let chain = self.before.chain(&group.id)
             && let Some(old) = chain.last().map(|group| group.parts())
             && let id = self.successor(&chain).unwrap_or(&group.id).to_owned()
-            && let Some(present) = self.whole.resources.iter_mut().find_map(|top| top.members_mut(&id))
+            && let Some(&Some(at)) = self.used.get(&id)
+            && let Some(present) = self.whole.resources[at].members_mut(&id)
         {
             for mut member in group.parts().into_iter().cloned() {
                 member.inherits_no_params = true;
@@ -216,18 +232,30 @@ impl Merge<'_> {
                 // Before the members that followed it, and after those that are new there: they do not depend on it.
                 let later = old.iter().skip_while(|it| it.id != member.id).skip(1).map(|it| &it.id);
                 let place = later.filter_map(|name| present.iter().position(|it| it.id == *name)).min();
+                self.used.insert(member.id.clone(), Some(at));
                 present.insert(place.unwrap_or(present.len()), member);
             }
             return;
         }
+        self.add_top(top);
+    }
+
+    fn add_top(&mut self, mut top: Resource) {
         self.rename_containers(&mut top);
+        let at = Some(self.whole.resources.len());
+        self.used.extend(top.with_contents().into_iter().map(|part| (part.id.clone(), at)));
         self.whole.resources.push(top);
+    }
+
+    /// Returns the resources of `whole` from the outermost one down to `name`.
+    fn present_chain(&self, name: &str) -> Option<Vec<&Resource>> {
+        self.whole.resources[(*self.used.get(name)?)?].chain(name)
     }
 
     /// Returns the name of the cloned group that has got members of the group at the end of `chain`. Constraints cannot
     /// put a resource between two members of a clone.
     fn successor(&self, chain: &[&Resource]) -> Option<&String> {
-        chain.last()?.parts().into_iter().find_map(|member| match self.whole.chain(&member.id)?[..] {
+        chain.last()?.parts().into_iter().find_map(|member| match self.present_chain(&member.id)?[..] {
             [_clone, group, _member] => Some(&group.id),
             _ => None,
         })
@@ -238,7 +266,7 @@ impl Merge<'_> {
         // The new configuration may have another template of this name.
         resource.template = None;
         if outermost {
-            resource.meta.splice(0..0, AttributeSet::weakest(&self.before.resource_defaults));
+            resource.meta.splice(0..0, AttributeSet::weakest(&self.before.written.resource_defaults));
         }
         let values = MetaAttributes {
             target_role: Some(Role::Stopped),
@@ -248,7 +276,7 @@ impl Merge<'_> {
         };
         let id = format!("{}.removed", resource.id);
         resource.meta.push(AttributeSet { id, score: Score::MANDATORY, rule: None, values });
-        if matches!(resource.kind, ResourceKind::Primitive(_)) && !self.before.operation_defaults.is_empty() {
+        if matches!(resource.kind, ResourceKind::Primitive(_)) && !self.before.written.operation_defaults.is_empty() {
             for name in STOPPING.map(OperationName::as_str) {
                 if !resource.operations.iter().any(|it| it.name == name) {
                     let id = format!("{}.{name}.removed", resource.id);
@@ -256,7 +284,7 @@ impl Merge<'_> {
                 }
             }
             for operation in &mut resource.operations {
-                operation.meta.splice(0..0, AttributeSet::weakest(&self.before.operation_defaults));
+                operation.meta.splice(0..0, AttributeSet::weakest(&self.before.written.operation_defaults));
             }
         }
         resource.parts_mut().into_iter().for_each(|part| self.complete(part, false, managed));
@@ -266,7 +294,7 @@ impl Merge<'_> {
     fn rename_containers(&mut self, resource: &mut Resource) {
         if !matches!(resource.kind, ResourceKind::Primitive(_)) {
             let old = resource.id.clone();
-            while self.whole.resource_names().any(|name| name == resource.id) {
+            while self.used.contains_key(&resource.id) {
                 resource.id.push_str("-removed");
             }
             self.containers.insert(old, resource.id.clone());
@@ -276,7 +304,7 @@ impl Merge<'_> {
 
     /// Adds the orders and colocations of removed resources, also those that follow from a group that was dissolved.
     fn add_constraints(&mut self) {
-        let before = self.before;
+        let before = self.before.written;
         let orders: Vec<_> = before.constraints.orders.iter().filter_map(|order| self.order(order)).collect();
         let colocations = before.constraints.colocations.iter().filter_map(|it| self.colocation(it));
         let colocations: Vec<_> = colocations.collect();
@@ -349,10 +377,10 @@ impl Merge<'_> {
     /// Returns the resources that `name` stands for: itself, its parts, or those with this tag or template.
     fn stand_ins(&self, name: &str) -> StandIns {
         let mut found = StandIns::default();
-        let Some(chain) = self.before.chain(name) else {
-            let tags = self.before.tags.iter().filter(|tag| tag.id == name);
+        let Some(resource) = self.before.chain(name).pop() else {
+            let tags = self.before.written.tags.iter().filter(|tag| tag.id == name);
             let tagged = tags.flat_map(|tag| &tag.members);
-            let all = self.before.resources.iter().flat_map(Resource::with_contents);
+            let all = self.before.written.resources.iter().flat_map(Resource::with_contents);
             let made = all.filter(|it| it.template.as_deref() == Some(name)).map(|it| &it.id);
             for inner in tagged.chain(made).filter(|inner| *inner != name).map(|inner| self.stand_ins(inner)) {
                 found.removed.extend(inner.removed);
@@ -360,12 +388,11 @@ impl Merge<'_> {
             }
             return found;
         };
-        let primitives = chain.last().map_or_else(Vec::new, |it| it.primitives());
-        let ids = primitives.into_iter().map(|part| part.id.clone());
+        let ids = resource.primitives().into_iter().map(|part| part.id.clone());
         let (removed, kept): (Vec<String>, Vec<String>) = ids.partition(|id| self.names.contains(id.as_str()));
         if let Some(container) = self.containers.get(name).filter(|_| kept.is_empty()) {
             found.removed.push(container.clone());
-        } else if removed.is_empty() && self.whole.chain(name).is_some() {
+        } else if removed.is_empty() && self.present_chain(name).is_some() {
             found.kept.push(name.to_owned());
         } else {
             (found.removed, found.kept) = (removed, kept);

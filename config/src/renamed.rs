@@ -1,10 +1,11 @@
 //! Resources that have another name in a new cluster file. Their services can continue under the new name.
 
-use crate::agent::AgentRef;
+use crate::ServiceSpec;
 use crate::change::{Definition, Definitions, definitions};
 use crate::cluster::Config;
 use crate::constraint::{Constraints, LocationSubject, ResourceSet};
 use crate::id::ResourceId;
+use crate::removed::forms;
 use crate::written::{AttributeSet, Configuration, Resource, ResourceKind};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -16,11 +17,7 @@ impl Config {
     /// Returns the resources, groups and clones that `next` contains under a new name: with the same agent and
     /// parameters, or the same members. If several missing or new names have these, their other settings must tell them
     /// apart. Otherwise, none of them counts as renamed.
-    #[must_use]
-    pub fn renamed_in(&self, next: &Config) -> Renames {
-        if self.written.resource_names().eq(next.written.resource_names()) {
-            return Renames::new();
-        }
+    pub(crate) fn find_renames(&self, next: &Config) -> Renames {
         let (mut before, mut renames) = (Cow::Borrowed(self), Renames::new());
         loop {
             // Groups and clones have the same definition only once the new names of their resources are known.
@@ -37,7 +34,7 @@ impl Config {
     }
 
     fn renamed_parts(&self, next: &Config, define: fn(&Config) -> Definitions) -> Renames {
-        let (old, new) = (self.services(), next.services());
+        let [old, new] = [self, next].map(|it| ServiceSpec::all_in(&it.written.resources));
         // An old name may belong to another service now.
         let is_gone = |name: &str| new.get(name) != old.get(name);
         let is_new = |name: &str| !old.contains_key(name);
@@ -45,7 +42,7 @@ impl Config {
             return Renames::new();
         }
         let (gone, added) = (unique_definitions(define(self), is_gone), unique_definitions(define(next), is_new));
-        let (old_forms, new_forms) = (self.written.forms(), next.written.forms());
+        let [old_forms, new_forms] = [self, next].map(|it| forms(&it.written.resources));
         let same = gone.into_iter().filter_map(|(definition, from)| {
             let (from, to) = (from?, added.get(&definition)?.clone()?);
             let is_same = old.get(from.as_str()) == new.get(to.as_str())
@@ -53,34 +50,6 @@ impl Config {
             Some((ResourceId::new(&from).ok()?, ResourceId::new(&to).ok()?)).filter(|_| is_same)
         });
         same.collect()
-    }
-
-    /// Returns the agent and the parameters of each resource, also inherited ones. Groups and clones have no agent.
-    fn services(&self) -> BTreeMap<&str, Option<(&AgentRef, Vec<AttributeSet>)>> {
-        let mut services = BTreeMap::new();
-        let mut open = Vec::from_iter(self.written.resources.iter().map(|it| (it, Vec::new())));
-        while let Some((resource, mut params)) = open.pop() {
-            params.extend(resource.unnamed_params());
-            open.extend(resource.parts().into_iter().map(|it| (it, params.clone())));
-            services.insert(resource.id.as_str(), self.resources.get(resource.id.as_str()).map(|it| (it, params)));
-        }
-        services
-    }
-
-    /// Returns the primitives that `next` adds, or to which it gives another agent or other parameters.
-    #[must_use]
-    pub fn new_in(&self, next: &Config) -> Vec<ResourceId> {
-        let (old, new) = (self.services(), next.services());
-        next.resources.keys().filter(|name| old.get(name.as_str()) != new.get(name.as_str())).cloned().collect()
-    }
-
-    /// Returns `true` if a primitive has the same agent and parameters in `other`, including those that it inherits.
-    #[must_use]
-    pub fn has_same_service(&self, other: &Config, name: &str) -> bool {
-        let params = |it: &Config| {
-            Vec::from_iter(it.written.chain(name).into_iter().flatten().flat_map(Resource::unnamed_params))
-        };
-        self.resources.get(name) == other.resources.get(name) && params(self) == params(other)
     }
 
     /// Returns this configuration with other names of resources, in constraints and tags too.
@@ -189,7 +158,7 @@ mod tests {
     }
 
     fn renamed(old: &str, new: &str) -> Vec<String> {
-        let renames = config(old).renamed_in(&config(new));
+        let renames = crate::FileChange::between(&config(old), &config(new)).renames;
         renames.iter().map(|(old, new)| format!("{old} -> {new}")).collect()
     }
 

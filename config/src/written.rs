@@ -19,6 +19,7 @@ pub use expression::ExpressionError;
 pub use fencing::{FencingLevel, FencingTarget};
 pub use node::{Node, NodeKind};
 pub use origin::Origin;
+pub(crate) use origin::{clear_positions, ids_of_sets};
 pub use possible_values::{BOOTSTRAP_SET, certainly_applies, possible_values, strongest_first};
 pub use resource::{Resource, ResourceKind, Tag};
 pub use rule::{Combine, Comparison, Condition, DateParts, DateTest, Rule, ValueSource, ValueType};
@@ -263,8 +264,13 @@ impl Resource {
     /// Returns the resource and all its contents.
     #[must_use]
     pub fn with_contents(&self) -> Vec<&Resource> {
-        let mut all = vec![self];
-        all.extend(self.children().iter().flat_map(Resource::with_contents));
+        let mut all = Vec::with_capacity(1 + self.children().len());
+        self.push_with_contents(&mut all);
         all
+    }
+
+    fn push_with_contents<'r>(&'r self, all: &mut Vec<&'r Resource>) {
+        all.push(self);
+        self.children().iter().for_each(|part| part.push_with_contents(all));
     }
 }

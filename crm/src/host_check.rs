@@ -12,9 +12,10 @@
 pub use crate::planning::Validation;
 use crate::shell::ClientId;
 use api::{ConfigBase, HostReport, REPORT_TIMEOUT};
-use config::{AgentRef, AlertId, AlertProgram, Config, Device, NodeId, ResourceId, Service};
+use config::{AgentRef, AlertId, AlertProgram, Config, Device, FileChange, NodeId, ResourceId, Service};
 use fencing::watchdog::watchdog_of;
 use serde::{Deserialize, Serialize};
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Instant;
@@ -43,9 +44,10 @@ pub struct HostNeeds {
 impl HostNeeds {
     /// Returns the needs of `new` that `old` does not have.
     #[must_use]
-    pub fn added_by(new: &Config, old: &Config) -> HostNeeds {
-        let known: BTreeSet<&AgentRef> = old.resources.values().collect();
-        let agents = new.resources.iter().filter(|(_, agent)| !known.contains(agent));
+    pub fn added_by(new: &Config, old: &Config, change: &FileChange) -> HostNeeds {
+        let known = LazyCell::new(|| BTreeSet::from_iter(old.resources.values()));
+        let redefined = change.redefined.iter().filter_map(|name| new.resources.get_key_value(name));
+        let agents = redefined.filter(|(_, agent)| !known.contains(agent));
         let is_unit = |agent: &AgentRef| matches!(agent, AgentRef::Service(Service::Unit(_)));
         let has_new_unit = agents.clone().any(|(_, agent)| is_unit(agent));
         let units = new.resources.iter().filter(|(_, agent)| has_new_unit && is_unit(agent));

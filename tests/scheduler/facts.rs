@@ -56,7 +56,13 @@ impl ClusterState {
         let durable = cib::Durable::first(text.to_owned());
         let config = Arc::new(config);
         ClusterState {
-            cib: Cib { durable, definitions: cib::Definitions::new(Arc::clone(&config)), config, status },
+            cib: Cib {
+                durable,
+                definitions: cib::Definitions::new(Arc::clone(&config)),
+                config,
+                status,
+                touched: cib::Touched::default(),
+            },
             members: BTreeSet::new(),
             quorum: Quorum { quorate: true, votes: 1, expected: 1, needed: 1, ..Quorum::default() },
             wall_ms: 1_000_000,

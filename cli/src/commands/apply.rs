@@ -230,7 +230,7 @@ pub(super) fn apply_file(
 /// Asks before a file removes most resources. It may be truncated, or belong to another cluster. With
 /// `asks_for_any`, one resource is enough: a file without a revision may be older than the resource.
 fn confirm_removals(client: &mut Client, (now, next): (&Config, &Config), asks_for_any: bool) -> Result<(), Failure> {
-    let renames = now.renamed_in(next);
+    let renames = config::FileChange::between(now, next).renames;
     let removed = now.resources.keys().filter(|it| !next.resources.contains_key(*it) && !renames.contains_key(*it));
     let (count, all) = (removed.clone().count(), now.resources.len());
     let are_few = 2 * count <= all || count == 1 && !next.resources.is_empty();

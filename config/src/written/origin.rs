@@ -3,7 +3,9 @@
 //! For example `avoid (line 21)`, or `avoid (shop.toml:21)` if the file is known. IDs in a CIB contain neither spaces
 //! nor parentheses, so the two cannot be confused.
 
-use super::{AttributeSet, Configuration, Resource, ResourceKind};
+use super::{AttributeSet, Configuration};
+use crate::Constraints;
+use crate::entry::Entry;
 use std::fmt;
 
 /// Position of an object in a cluster file.
@@ -56,51 +58,30 @@ impl Configuration {
 
     /// Clears all identifiers that contain a line, so that a comparison of two files ignores moved lines.
     pub(crate) fn clear_positions(&mut self) {
-        self.identifiers().into_iter().filter(|name| Origin::parse(name).is_some()).for_each(|name| name.clear());
+        clear_positions(self.identifiers());
     }
 
     /// Returns the identifiers of all objects that have no name in a cluster file.
     fn identifiers(&mut self) -> Vec<&mut String> {
-        let constraints = &mut self.constraints;
-        let mut names: Vec<&mut String> = Vec::new();
-        for location in &mut constraints.locations {
-            if let crate::LocationId::Written(name) = &mut location.id {
-                names.push(name);
-            }
-        }
-        for colocation in &mut constraints.colocations {
-            names.push(&mut colocation.id);
-            names.extend(colocation.sets.iter_mut().map(|set| &mut set.id));
-        }
-        for order in &mut constraints.orders {
-            names.push(&mut order.id);
-            names.extend(order.sets.iter_mut().map(|set| &mut set.id));
-        }
-        names.extend(constraints.tickets.iter_mut().map(|it| &mut it.id));
+        let Constraints { locations, colocations, orders, tickets } = &mut self.constraints;
+        let mut names = Vec::from_iter(locations.iter_mut().flat_map(Entry::identifiers));
+        names.extend(colocations.iter_mut().flat_map(Entry::identifiers));
+        names.extend(orders.iter_mut().flat_map(Entry::identifiers));
+        names.extend(tickets.iter_mut().flat_map(Entry::identifiers));
+        names.extend(self.resources.iter_mut().chain(&mut self.templates).flat_map(Entry::identifiers));
         names.extend(self.fencing_levels.iter_mut().map(|it| &mut it.id));
         names.extend(ids_of_sets(&mut self.resource_defaults).chain(ids_of_sets(&mut self.operation_defaults)));
-        for resource in self.resources.iter_mut().chain(&mut self.templates) {
-            collect_identifiers(resource, &mut names);
-        }
         names
     }
 }
 
-fn ids_of_sets<T>(sets: &mut [AttributeSet<T>]) -> impl Iterator<Item = &mut String> {
-    sets.iter_mut().map(|set| &mut set.id)
+/// Clears those of the identifiers that contain a line.
+pub(crate) fn clear_positions(identifiers: Vec<&mut String>) {
+    identifiers.into_iter().filter(|name| Origin::parse(name).is_some()).for_each(String::clear);
 }
 
-fn collect_identifiers<'r>(resource: &'r mut Resource, names: &mut Vec<&'r mut String>) {
-    let Resource { kind, meta, params, utilization, operations, .. } = resource;
-    names.extend(ids_of_sets(meta).chain(ids_of_sets(params)).chain(ids_of_sets(utilization)));
-    for operation in operations {
-        names.extend(ids_of_sets(&mut operation.meta).chain(ids_of_sets(&mut operation.params)));
-    }
-    match kind {
-        ResourceKind::Primitive(_) => {}
-        ResourceKind::Group(members) => members.iter_mut().for_each(|member| collect_identifiers(member, names)),
-        ResourceKind::Clone(child) => collect_identifiers(child, names),
-    }
+pub(crate) fn ids_of_sets<T>(sets: &mut [AttributeSet<T>]) -> impl Iterator<Item = &mut String> {
+    sets.iter_mut().map(|set| &mut set.id)
 }
 
 #[cfg(test)]

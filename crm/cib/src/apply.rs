@@ -9,13 +9,13 @@ use crate::{
 };
 use api::control::{Refusal, Revocation};
 use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, ResourceList};
+use config::stored::parse_format;
 use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId};
 use fencing::{FencingAttempt, FencingRequest, HistoryEntry, OffReport, OnAttempt, OnPurpose, UnfencingMode};
 use membership::Incarnation;
 use resource_agents::ActionReport;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 /// Sender and sequence number of a change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -259,6 +259,19 @@ impl Cib {
         context: ViewContext,
         proposed: Option<&ProposedFile>,
     ) -> Applied {
+        let before = self.copy_for_invariants();
+        let applied = self.apply_once(origin, change, context, proposed);
+        before.inspect(|before| self.assert_invariants(before, change, &applied));
+        applied
+    }
+
+    fn apply_once(
+        &mut self,
+        origin: &ChangeOrigin,
+        change: &CibChange,
+        context: ViewContext,
+        proposed: Option<&ProposedFile>,
+    ) -> Applied {
         let seen = self.status.counters.get(&origin.node).filter(|seen| seen.incarnation == origin.incarnation);
         if seen.is_none_or(|seen| seen.value < origin.counter) {
             let counter = ChangeCounter { incarnation: origin.incarnation, value: origin.counter };
@@ -277,7 +290,11 @@ impl Cib {
         if matches!(change, CibChange::Configure { .. } | CibChange::Cleanup { .. }) {
             crate::members::handover::mark_emptied(self);
         }
-        match self.apply_change(origin, change, context, proposed) {
+        let result = self.apply_change(origin, change, context, proposed);
+        if let Ok(news) = &result {
+            self.record_touched(change, news.as_ref());
+        }
+        match result {
             Ok(Some(news)) => {
                 if is_logged(&news) {
                     self.log_change();
@@ -428,6 +445,9 @@ impl Cib {
                 if self.online_incarnation(node) == Some(*incarnation)
                     && let Some(status) = self.status.nodes.get_mut(node)
                 {
+                    if (&status.images, &status.watchdog) != (images, watchdog) {
+                        self.touched.add_all();
+                    }
                     status.risks.clone_from(risks);
                     status.images.clone_from(images);
                     status.watchdog.clone_from(watchdog);
@@ -469,22 +489,22 @@ impl Cib {
         if text == self.durable.text {
             return Ok(None);
         }
-        let known = proposed.filter(|file| file.is_for(text, &self.durable)).map(|file| Arc::clone(&file.config));
-        let parse = || config::stored::parse_format(text, self.durable.protocol).config.map(Arc::new);
-        let Some(config) = known.or_else(parse) else {
+        let known = proposed.filter(|file| file.is_for(text, &self.durable)).cloned();
+        let parse = || Some(ProposedFile::new(text, parse_format(text, self.durable.protocol).config?, self));
+        let Some(file) = known.or_else(parse) else {
             return Err(RefusedChange::new(
                 Refusal::Invalid,
                 "the cluster file is not valid",
                 Some("run: paceline validate FILE"),
             ));
         };
-        self.check_new_config(&config)?;
-        let roll = self.votes().roll_for(&config)?;
+        self.check_new_config(&file)?;
+        let roll = self.votes().roll_for(&file.config)?;
         self.durable.author = Some(author.clone());
         self.durable.revision = self.durable.revision.next();
         self.create_version(context);
         self.drop_removed_jobs();
-        let (before, renames) = self.replace_config(text.to_owned(), config);
+        let (before, renames) = self.replace_config(file);
         self.set_roll(roll);
         self.record_removals(&before);
         self.sync_nodes();
@@ -521,9 +541,10 @@ impl Cib {
     /// Checks that a running cluster can switch to this file. Refuses another cluster name, and changes of nodes or
     /// votes that could cost quorum or hide running services. A running resource may be removed: it is stopped with the
     /// agent that started it.
-    pub fn check_new_config(&self, config: &Arc<Config>) -> Result<(), RefusedChange> {
+    pub fn check_new_config(&self, file: &ProposedFile) -> Result<(), RefusedChange> {
         let refuse = |what: String, hint: &str| Err(RefusedChange::new(Refusal::Invalid, what, Some(hint)));
-        let now = &self.config;
+        let (now, config, change) = (&self.config, &file.config, file.change_of(self));
+        let renames = self.possible_renames(&change);
         if config.cluster.name != now.cluster.name {
             let (other, own) = (&config.cluster.name, &now.cluster.name);
             let what = format!("this file is for the cluster {other}, but you are connected to {own}");
@@ -532,9 +553,9 @@ impl Cib {
         secret::check_references(self, config)?;
         self.cluster().may_remove_nodes(config, |node| self.has_failed_mark(node))?;
         self.cluster().may_change_roles(config)?;
-        self.may_change_guests(config)?;
-        self.check_new_forms(config)?;
-        self.cluster().check_migrations(config, || self.renamed_by(config))?;
+        self.may_change_guests(config, &renames)?;
+        self.check_new_forms(config, &change)?;
+        self.cluster().check_migrations(config, &change, &renames)?;
         self.votes().roll_for(config).map(drop)
     }
 

@@ -10,6 +10,7 @@ mod fence;
 mod file;
 mod history;
 mod incident;
+mod invariants;
 mod job;
 mod members;
 mod parts;
@@ -21,6 +22,7 @@ mod roll_out;
 mod secret;
 mod status;
 mod ticket;
+mod touched;
 
 pub use active_override::ActiveOverride;
 pub use apply::{Applied, ChangeNews, ChangeOrigin, ViewContext};
@@ -63,6 +65,7 @@ pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,
     OperationRecord, PendingOrder, RecordSlot, Status,
 };
+pub use touched::Touched;
 
 use api::{Attributes, Author, ForcedQuorum, Reboots, Revision};
 use config::{Config, JobId, NodeId, Overrides, Problem, ResourceId, SecretValues};
@@ -75,7 +78,7 @@ use std::sync::Arc;
 /// Durable part of the CIB, stored as JSON on the disk of every node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Durable {
-    /// Version of this content.
+    /// Version of this content. [`Cib::apply`] raises it whenever it changes another field.
     pub generation: Generation,
     /// Changes by operators and agents that this content has.
     pub changes: ChangeLog,
@@ -86,18 +89,18 @@ pub struct Durable {
     pub protocol: u8,
     /// Cluster file exactly as the operator wrote it, including comments.
     pub text: String,
-    /// Revision of the cluster file.
+    /// Revision of the cluster file. [`Cib::apply`] raises it by one for each new file, and for nothing else.
     pub revision: Revision,
     /// Author of the cluster file; `None` for the initial file.
     pub author: Option<Author>,
-    /// Operator overrides of the cluster file.
+    /// Operator overrides of the cluster file. Each passing move is a move, and each ban names configured nodes.
     pub overrides: Overrides,
     /// Permanent attributes, set by agents and operators.
     pub attributes: Attributes,
     /// Values for the references `${secret:NAME}`. They must not reach a disk or a client in this form.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub secrets: Arc<SecretValues>,
-    /// Number of each node, for agents that identify nodes by number.
+    /// Number of each node, for agents that identify nodes by number. Each configured node has another one.
     pub numbers: NodeNumbers,
     /// Nodes whose votes count; `None` if these are all voting nodes of the cluster file.
     pub roll: Option<VoterRoll>,
@@ -143,10 +146,10 @@ pub struct Durable {
     /// Resources that left the cluster file and may still run, oldest file first.
     pub removed: Vec<RemovedResources>,
     /// Primitives that the cluster file has added or redefined, and those of earlier files that had not started by
-    /// then.
+    /// then. All of them are configured.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub new_resources: Arc<BTreeSet<ResourceId>>,
-    /// Names under which agents know renamed resources.
+    /// Names under which agents know renamed resources. No two services have the same.
     #[serde(default, skip_serializing_if = "ServiceNames::is_empty")]
     pub service_names: ServiceNames,
     /// Reboots of hosts.
@@ -225,10 +228,12 @@ pub struct Cib {
     pub durable: Durable,
     /// `durable.text`, parsed.
     pub config: Arc<Config>,
-    /// `config` and the resources of `durable.removed`, disabled.
+    /// `config` and the resources of `durable.removed` that have not stopped, disabled.
     pub definitions: Definitions,
     /// Volatile part: not stored on disk, but sent in snapshots and rebuilt by probes.
     pub status: Status,
+    /// Resources that changes have touched. It belongs to this node, and is neither sent nor compared.
+    pub touched: Touched,
 }
 
 /// Parts of a [`Cib`] from which the others follow. Plans need only the names of secrets.
@@ -279,7 +284,13 @@ impl Cib {
         let fencing = FencingStatus { wrong, failed_calls, ..FencingStatus::default() };
         let (strays, unverified) = (durable.strays.clone(), durable.unverified.clone());
         let status = Status { nodes, fencing, strays, unverified, ..Status::default() };
-        let mut cib = Cib { durable, definitions: Definitions::new(Arc::clone(&config)), config, status };
+        let mut cib = Cib {
+            durable,
+            definitions: Definitions::new(Arc::clone(&config)),
+            config,
+            status,
+            touched: Touched::default(),
+        };
         cib.update_definitions();
         Ok(cib)
     }

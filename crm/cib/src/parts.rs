@@ -8,11 +8,12 @@ use api::ForcedQuorum;
 use config::{Config, JobId, NodeId, Overrides};
 use membership::{ArbiterReplies, VoterRoll};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// Nodes and resources, with their settings and states. All other parts read them.
 #[derive(Clone, Copy, Debug)]
 pub struct Cluster<'c> {
-    pub(crate) config: &'c Config,
+    pub(crate) config: &'c Arc<Config>,
     pub(crate) definitions: &'c Definitions,
     pub(crate) overrides: &'c Overrides,
     pub(crate) nodes: &'c Nodes,
@@ -67,7 +68,7 @@ impl Cib {
     /// Returns the nodes and resources.
     #[must_use]
     pub fn cluster(&self) -> Cluster<'_> {
-        let Cib { config, definitions, durable, status: Status { nodes, advice, by_rules, .. } } = self;
+        let Cib { config, definitions, durable, status: Status { nodes, advice, by_rules, .. }, .. } = self;
         Cluster { config, definitions, overrides: &durable.overrides, nodes, advice, by_rules }
     }
 

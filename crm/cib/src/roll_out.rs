@@ -248,9 +248,10 @@ fn former_name<'n>(renames: &'n Renames, name: &'n ResourceId) -> &'n ResourceId
 }
 
 /// Returns the roll-outs for a cluster file that is about to replace the active one.
-pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) -> RollOuts {
+pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, change: &config::FileChange, renames: &Renames) -> RollOuts {
     let files = LazyCell::new(|| (Definitions::new(Arc::clone(&cib.config)), Definitions::new(Arc::clone(next))));
     let clones = next.written.resources.iter().filter(|it| matches!(it.kind, ResourceKind::Clone(_)));
+    let clones = clones.filter(|it| change.may_touch(&it.id) || !cib.durable.roll_outs.is_empty());
     let of_clone = |clone: ResourceId| {
         let (now, next) = &*files;
         let names = next.primitives(&clone);

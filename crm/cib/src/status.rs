@@ -19,7 +19,7 @@ use std::time::Duration;
 /// Volatile part of the CIB.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
-    /// Status of every configured node.
+    /// Status of each configured node, and of no other.
     pub nodes: Nodes,
     /// Fencing requests, unfencing, and replies of fence devices.
     pub fencing: FencingStatus,
@@ -47,7 +47,8 @@ pub struct Status {
     /// Members that may forget the ring number of this view. They have no vote until the others make up for that.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unreserved: BTreeSet<NodeId>,
-    /// Nodes on which nothing starts until a quorum has stored a version that follows their return.
+    /// Nodes on which nothing starts until a quorum has stored a version that follows their return. All of them are
+    /// configured.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub joining: BTreeSet<NodeId>,
     /// Nodes that are not in the cluster file, but may run services. Nothing starts until they are confirmed as off.
@@ -59,7 +60,7 @@ pub struct Status {
     /// News for [`crate::Durable::stored_by`], which the next version takes.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub stored_by: BTreeMap<NodeId, Generation>,
-    /// Call number of the last recorded result. The next result gets the next number, which orders results in time.
+    /// Call number of the last recorded result. It never decreases, so it orders results in time.
     pub calls: u64,
     /// Requested restarts (`paceline resource restart`): instances started before this call number must restart.
     pub restarts: BTreeMap<ResourceId, u64>,
@@ -472,7 +473,7 @@ pub struct FailureCount {
 /// Fencing status of the whole cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FencingStatus {
-    /// Open requests, by id.
+    /// Open requests, each under its own id.
     pub open: BTreeMap<RequestId, FencingRequest>,
     /// Completed fencings and failed attempts that are not stored in the durable part yet.
     pub unstored: fencing::History,

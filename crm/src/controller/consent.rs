@@ -123,21 +123,21 @@ impl Controller {
     }
 
     /// Returns the content of a cluster file, or its problems. The same file is parsed only once.
-    pub(crate) fn parse_file(&mut self, text: &str) -> Result<Arc<Config>, Vec<Problem>> {
+    pub(crate) fn parse_file(&mut self, text: &str) -> Result<ProposedFile, Vec<Problem>> {
         let known = self.proposed.take().filter(|file| file.is_for(text, &self.cib.durable));
         let file = known.map_or_else(|| ProposedFile::parse(text, &self.cib), Ok)?;
-        Ok(Arc::clone(&self.proposed.insert(file).config))
+        Ok(self.proposed.insert(file).clone())
     }
 
     /// Returns the content of a cluster file, or the reason why this release cannot apply it.
     fn check_file(&mut self, text: &str) -> Result<Arc<Config>, String> {
-        let config = self.parse_file(text).map_err(|problems| {
+        let file = self.parse_file(text).map_err(|problems| {
             let error = problems.iter().find(|problem| problem.severity == Severity::Error);
             let what = error.map(|problem| format!(": line {}: {}", problem.line, problem.message)).unwrap_or_default();
             format!("release {} cannot read the file{what}", self.release.name)
         })?;
-        self.cib.check_new_config(&config).map_err(|refused| refused.message)?;
-        Ok(config)
+        self.cib.check_new_config(&file).map_err(|refused| refused.message)?;
+        Ok(file.config)
     }
 
     /// Sends this node's reply to the open check request.

@@ -107,7 +107,7 @@ impl LocalExecutor {
 
 /// Definitions from which an executor has got its last list of services to search for.
 #[derive(Debug, Default)]
-pub(crate) struct SearchList(Option<(Definitions, ServiceNames)>);
+pub(crate) struct SearchList(Option<(Definitions, ServiceNames, cib::Touched)>);
 
 impl SearchList {
     /// Returns the next list, if the definitions have changed.
@@ -118,16 +118,18 @@ impl SearchList {
             return None;
         }
         let service = |name: &ResourceId| names.service_of(name);
-        let last = self.0.replace((definitions.clone(), names.clone()));
+        let last = self.0.replace((definitions.clone(), names.clone(), cib.touched.clone()));
+        let touched = last.as_ref().filter(|it| it.1 == *names).and_then(|it| cib.touched.since(&it.2));
+        let is_touched = |name: &&ResourceId| touched.as_ref().is_none_or(|all| all.contains(name.as_str()));
         let is_redefined = |name: &&ResourceId| {
-            last.as_ref().is_some_and(|(old, old_names)| {
+            last.as_ref().is_some_and(|(old, old_names, _)| {
                 let before = old_names.resource_of(&service(name));
                 let was_defined = old.resources.contains_key(&before);
                 let was_other_service = || old.resources.contains_key(*name);
                 if was_defined { !old.has_same_probe(&before, definitions, name) } else { was_other_service() }
             })
         };
-        let redefined = cib.config.resources.keys().filter(is_redefined).map(service).collect();
+        let redefined = cib.config.resources.keys().filter(is_touched).filter(is_redefined).map(service).collect();
         let all = BTreeSet::from_iter(cib.config.resources.keys().map(service));
         let unmanaged = if cib.definitions.properties.maintenance_mode { all.clone() } else { unmanaged_services(cib) };
         Some(SearchedServices { all, unmanaged, redefined })

@@ -9,36 +9,15 @@ use super::{Situation, placement};
 use crate::preview::trial::Trial;
 use api::{HostReport, join_names};
 use cib::{Cib, ProposedFile};
-use config::written::{AttributeSet, Resource};
-use config::{AgentRef, Config, NodeId, OperationName, ResourceId};
+use config::{AgentRef, Config, FileChange, NodeId, OperationName, ResourceId};
 use membership::Quorum;
 use resource_agents::Operation;
 use scheduler::constraint::dependency::{needs, reachable};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Agent of a primitive, and the parameters of its clone, its group and itself.
-type Definition<'c> = (&'c AgentRef, Vec<&'c AttributeSet>);
-
-fn definitions(config: &Config) -> BTreeMap<&str, Definition<'_>> {
-    let mut found = BTreeMap::new();
-    let mut next: Vec<(&Resource, Vec<_>)> = config.written.resources.iter().map(|it| (it, Vec::new())).collect();
-    while let Some((resource, mut params)) = next.pop() {
-        params.extend(&resource.params);
-        next.extend(resource.parts().into_iter().map(|part| (part, params.clone())));
-        found.extend(resource.agent().map(|agent| (resource.id.as_str(), (agent, params))));
-    }
-    found
-}
-
-/// Returns the resources that are new, or have another agent or other parameters.
-fn redefined<'c>(new: &'c Config, old: &Config) -> Vec<(&'c ResourceId, &'c AgentRef)> {
-    let (now, before) = (definitions(new), definitions(old));
-    new.resources.iter().filter(|(name, _)| now.get(name.as_str()) != before.get(name.as_str())).collect()
-}
-
-/// Returns `true` if an OCF agent gets new parameters.
-pub(crate) fn needs_validation(new: &Config, old: &Config) -> bool {
-    redefined(new, old).iter().any(|(_, agent)| matches!(agent, AgentRef::Ocf { .. }))
+/// Returns `true` if a change to this file gives an OCF agent new parameters.
+pub(crate) fn needs_validation(new: &Config, change: &FileChange) -> bool {
+    change.redefined.iter().any(|name| matches!(new.resources.get(name), Some(AgentRef::Ocf { .. })))
 }
 
 /// New cluster file that the agents of one member check. It holds all its data, so that another thread can process it.
@@ -79,7 +58,7 @@ impl Validation {
         // The real change reports the refusal.
         let Ok(()) = trial.apply_file(&self.file) else { return };
         let (situation, cib, config) = (trial.situation(), &trial.cib, &trial.cib.config);
-        let changed: BTreeMap<_, _> = redefined(config, &self.cib.config).into_iter().collect();
+        let changed = &self.file.change_of(&self.cib).redefined;
         let (mut input, _) = scheduler::check::with_promotion_offered(&situation.for_scheduler());
         // In a roll-out, running instances would have their old parameters.
         input.roll_outs.clear();
@@ -93,8 +72,8 @@ impl Validation {
         }
         let calls = CallBuilder::new(&situation, &facts, &Default::default());
         let start = |name| calls.build_single(*instances.get(name)?, OperationName::Start, &self.me).ok();
-        let ocf = changed.iter().filter(|(_, agent)| matches!(agent, AgentRef::Ocf { .. }));
-        let starts: Vec<Operation> = ocf.filter_map(|(name, _)| Some(start(name)?.0)).collect();
+        let ocf = changed.iter().filter(|name| matches!(config.resources[*name], AgentRef::Ocf { .. }));
+        let starts: Vec<Operation> = ocf.filter_map(|name| Some(start(name)?.0)).collect();
         let rejected = validate(&starts, report);
         if rejected.is_empty() {
             return;
@@ -107,7 +86,7 @@ impl Validation {
             let (top, tops) = (facts.top_level(at), reachable(facts.top_level(at), &needs, |_| true));
             let is_needed = |it| if facts.top_level(it) == top { it < at } else { tops.contains(&facts.top_level(it)) };
             let is_ready = |it| {
-                !changed.contains_key(it)
+                !changed.contains(it)
                     && cib.history(&self.me, it).is_some_and(|it| it.activity() == cib::Activity::Active)
             };
             let awaited = instances.iter().filter(|(name, it)| is_needed(**it) && !is_ready(**name));

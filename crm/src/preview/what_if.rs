@@ -111,16 +111,21 @@ pub(crate) fn preview_file(
     situation.cib.fencing().check_new_risks(&file.config)?;
     // The reply lists all resources that run nowhere.
     let stopped = last.into_iter().flat_map(|it| &it.schedule.intended).map(ToString::to_string);
-    let widen = |scope: Scope| situation.cib.touched_by(&file.config, scope.into_iter().chain(stopped).collect());
+    let widen = |scope: Scope| situation.cib.touched_by(file, scope.into_iter().chain(stopped).collect());
     LastPlan::preview(last, situation, widen, |part, scope| match scope {
-        Some(scope) => plan_for(part, &ProposedFile { config: Arc::new(file.config.select(scope)), ..file.clone() }),
-        None => plan_for(part, file),
+        Some(scope) => {
+            plan_for(part, &ProposedFile::new(&file.text, file.config.select(scope), part.cib), &file.warnings)
+        }
+        None => plan_for(part, file, &file.warnings),
     })
 }
 
-fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Result<ControlResponse, RefusedChange> {
-    let config = &file.config;
-    let now = situation.cib;
+fn plan_for(
+    situation: &Situation<'_>,
+    file: &ProposedFile,
+    warnings: &[config::Problem],
+) -> Result<ControlResponse, RefusedChange> {
+    let (config, now, change) = (&file.config, situation.cib, file.change_of(situation.cib));
     let mut differences = config::diff(&now.config, config);
     let mut trial = Trial::new(situation);
     trial.apply_file(file)?;
@@ -133,7 +138,7 @@ fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Result<ControlRes
             differences.push(format!("{name} is unmanaged: it keeps running on {}{end}", join_names(&nodes)));
         }
     }
-    for name in now.config.new_in(config).iter().filter(|it| now.may_run_unseen(it)) {
+    for name in change.redefined.iter().filter(|it| now.may_run_unseen(it)) {
         let nodes = now.status.nodes.active_nodes(name);
         let seen = if nodes.is_empty() { "stopped".to_owned() } else { format!("on {}", join_names(&nodes)) };
         differences.push(format!(
@@ -143,7 +148,7 @@ fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Result<ControlRes
     }
     let (forecast, schedule) = Forecast::begin(&trial)?;
     let schedule = add_reasons(&forecast.trial.situation(), schedule);
-    for (old, new) in now.renamed_by(config) {
+    for (old, new) in now.possible_renames(&change) {
         let text = config::describe_rename(old.as_str(), new.as_str());
         let is_running =
             now.definitions.primitives(&old).iter().any(|name| !now.status.nodes.active_nodes(name).is_empty());
@@ -165,9 +170,9 @@ fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Result<ControlRes
         differences,
         stopped: stopped.collect(),
         preview: subtract_baseline(forecast.finish(&trial, &schedule)?, situation),
-        warnings: file.warnings.clone(),
-        needs_host_check: HostNeeds::added_by(config, &now.config) != HostNeeds::default(),
-        needs_validation: planning::needs_validation(config, &now.config),
+        warnings: warnings.to_vec(),
+        needs_host_check: HostNeeds::added_by(config, &now.config, &change) != HostNeeds::default(),
+        needs_validation: planning::needs_validation(config, &change),
     })
 }
 

@@ -11,13 +11,13 @@ pub(super) const MUTANTS: &[Mutant] = &[
     mutant(
         "a removed resource stops without its old definition",
         "crm/cib/src/file/removed.rs",
-        "self.durable.removed = self.removed_by(&config, &renames);",
+        "self.durable.removed = self.removed_by(&config, &change, &renames);",
         "",
     ),
     mutant(
         "a renamed resource is stopped and started",
         "crm/cib/src/file/service_name.rs",
-        "self.config.renamed_in(next)",
+        "change.renames.clone()",
         "Renames::new()",
     ),
     mutant(
@@ -39,8 +39,8 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "",
     ),
     // Partial plans.
-    mutant("orders join no components", COMPONENT, "links.extend(orders.iter().map(Link::names));", ""),
-    mutant("colocations join no components", COMPONENT, "links.extend(colocations.iter().map(Link::names));", ""),
+    mutant("orders join no components", COMPONENT, "links.extend(orders.iter().map(Entry::names));", ""),
+    mutant("colocations join no components", COMPONENT, "links.extend(colocations.iter().map(Entry::names));", ""),
     // Actions that must wait.
     mutant("an action does not wait for an order in progress", HOLD, "pending.get(&at).cloned()", "None"),
     mutant("what follows a held action does not wait for it", HOLD, "add_consequences(facts, actions, &mut held);", ""),

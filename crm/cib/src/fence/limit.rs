@@ -8,9 +8,9 @@
 //! A node is also not fenced for a failed resource if the other nodes would lose quorum: they could not take over, and
 //! would stop what still runs.
 
-use crate::{Cluster, FailureCount, Fencing, Nodes, OperationRecord};
+use crate::{Cluster, Definitions, FailureCount, Fencing, Nodes, OperationRecord};
 use api::join_names;
-use config::{Config, NodeId, OnFail, OperationName, ResourceId};
+use config::{NodeId, OnFail, OperationName, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -108,9 +108,9 @@ impl FencingCauses {
     }
 
     /// Adapts the entries to a new cluster file: a resource with a changed definition is tried again where it failed.
-    pub(crate) fn update(&mut self, nodes: &mut Nodes, before: &Config, now: &Config) {
+    pub(crate) fn update(&mut self, nodes: &mut Nodes, before: &Definitions, now: &Definitions) {
         let names: Vec<ResourceId> = self.0.keys().cloned().collect();
-        for resource in names.iter().filter(|name| !before.has_same_service(now, name.as_str())) {
+        for resource in names.iter().filter(|name| before.service(name.as_str()) != now.service(name.as_str())) {
             let fenced = self.0.get_mut(resource).into_iter().flatten();
             let recalled: Vec<(NodeId, ResourceId)> = fenced
                 .flat_map(|it| std::mem::take(&mut it.failures).into_keys().map(|id| (it.node.clone(), id)))

@@ -2,10 +2,10 @@
 
 use super::service_name::SCORE_PREFIX;
 use crate::Memo;
-use config::written::{AttributeSet, Condition, Resource, ResourceKind, certainly_applies, possible_values};
+use config::written::{Condition, Resource, ResourceKind, certainly_applies, possible_values};
 use config::{
     AgentRef, Components, Config, Discovery, Location, LocationPreference, LocationSubject, MetaAttributes, NodeId,
-    OperationName, PlacementStrategy, Requires, ResourceId,
+    OperationName, PlacementStrategy, Requires, ResourceId, ServiceSpec,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
@@ -187,15 +187,18 @@ impl Definitions {
 
     /// Returns `true` if the resource `name` of the `other` file has the same agent, parameters and names of instances.
     pub(crate) fn is_same_service(&self, resource: &ResourceId, other: &Definitions, name: &ResourceId) -> bool {
-        let service = |file: &Definitions, name: &ResourceId| {
+        let [own, others] = [(self, resource), (other, name)].map(|(file, name)| {
             let around = file.enclosing_chain(name.as_str());
-            let of_operations = around.iter().flat_map(|part| &part.operations).flat_map(|it| &it.params);
-            let sets = around.iter().flat_map(|part| &part.params).chain(of_operations);
-            let params: Vec<_> = sets.map(|set| AttributeSet { id: String::new(), ..set.clone() }).collect();
-            let is_cloned = !file.chain_to_clone(name).is_empty();
-            (file.resources.get(name).cloned(), params, is_cloned, file.may_run_everywhere(name))
-        };
-        service(self, resource) == service(other, name)
+            let service = ServiceSpec::of(&around).map(|it| it.with_operations(&around));
+            (service, !file.chain_to_clone(name).is_empty(), file.may_run_everywhere(name))
+        });
+        own == others
+    }
+
+    /// Returns the service of a primitive.
+    #[must_use]
+    pub fn service(&self, name: &str) -> Option<ServiceSpec<'_>> {
+        ServiceSpec::of(&self.enclosing_chain(name))
     }
 
     /// Returns `true` if the probe of a resource has the agent, parameters and timeout of that of `name` in `other`.

@@ -1,9 +1,9 @@
 //! A cluster file that is about to be applied. Its plan, the checks of the members and the change itself all need it,
-//! and a large file takes long to parse.
+//! and a large file takes long to parse and to compare.
 
 use crate::{Cib, Durable};
-use config::{Config, Problem};
-use std::sync::Arc;
+use config::{Config, FileChange, Problem};
+use std::sync::{Arc, Weak};
 
 /// Valid cluster file that is not active yet.
 #[derive(Clone, Debug)]
@@ -15,7 +15,9 @@ pub struct ProposedFile {
     /// Problems that do not prevent its use.
     pub warnings: Vec<Problem>,
     /// Protocol version that was active when `text` was parsed.
-    pub format: u8,
+    format: u8,
+    /// File that was active then, and the difference from it.
+    compared: (Weak<Config>, Arc<FileChange>),
 }
 
 impl ProposedFile {
@@ -24,10 +26,26 @@ impl ProposedFile {
     /// # Errors
     /// Returns its problems if it is invalid.
     pub fn parse(text: &str, cib: &Cib) -> Result<ProposedFile, Vec<Problem>> {
-        let format = cib.durable.protocol;
-        let parsed = config::stored::parse_change(text, &cib.config, format);
+        let parsed = config::stored::parse_change(text, &cib.config, cib.durable.protocol);
         let Some(config) = parsed.config else { return Err(parsed.problems) };
-        Ok(ProposedFile { text: text.to_owned(), config: Arc::new(config), warnings: parsed.problems, format })
+        Ok(ProposedFile { warnings: parsed.problems, ..ProposedFile::new(text, config, cib) })
+    }
+
+    /// Compares a parsed file with the one of `cib`.
+    #[must_use]
+    pub fn new(text: &str, config: Config, cib: &Cib) -> ProposedFile {
+        let compared = (Arc::downgrade(&cib.config), Arc::new(FileChange::between(&cib.config, &config)));
+        let (text, config) = (text.to_owned(), Arc::new(config));
+        ProposedFile { text, config, warnings: Vec::new(), format: cib.durable.protocol, compared }
+    }
+
+    /// Returns the difference from the file of `cib`. It is known, unless another file has become active meanwhile.
+    #[must_use]
+    pub fn change_of(&self, cib: &Cib) -> Arc<FileChange> {
+        match &self.compared {
+            (base, change) if base.as_ptr() == Arc::as_ptr(&cib.config) => Arc::clone(change),
+            _ => Arc::new(FileChange::between(&cib.config, &self.config)),
+        }
     }
 
     /// Returns `true` if this is what `text` means in the cluster of `durable`.

@@ -1,11 +1,11 @@
 //! Resources that left the cluster file while they may have been running. The CIB keeps the file that defined them
 //! until they have stopped, so that they stop as that file says.
 
-use crate::{Activity, Cib, Cluster, Definitions, History, NodeState, ViewContext};
+use crate::{Activity, Cib, Cluster, Definitions, History, Memo, NodeState, ProposedFile, ViewContext};
 use api::RefusedChange;
 use api::control::Refusal;
 use config::written::Resource;
-use config::{Config, Protection, Renames, ResourceId, TargetRole};
+use config::{Config, FileChange, OperationName, Protection, Renames, ResourceId, TargetRole};
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,11 +16,25 @@ use std::sync::Arc;
 pub struct RemovedResources {
     /// Content of the cluster file.
     pub text: String,
-    /// Names of the primitives.
+    /// Names of the primitives: at least one, and none that another entry has.
     pub names: BTreeSet<ResourceId>,
     /// Protections of the resources that the next file lacked. An unmanaged resource does not stop.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub protections: BTreeSet<Protection>,
+    /// `text`, once it is parsed.
+    #[serde(skip)]
+    pub(crate) parsed: Memo,
+}
+
+/// Number of removed resources above which their stops are not followed one by one. Each step reads all resources.
+const MAX_SINGLE_ENDS: usize = 32;
+
+impl RemovedResources {
+    /// Returns the meaning of the text, which has this format.
+    fn config(&self, format: u8) -> Option<Arc<Config>> {
+        let parse = || Arc::new(config::stored::parse_format(&self.text, format).config.map(Arc::new));
+        Option::clone(&self.parsed.update(|known| known.unwrap_or_else(parse)))
+    }
 }
 
 impl Cluster<'_> {
@@ -39,6 +53,9 @@ impl Cluster<'_> {
 
 /// Disables the parts of disabled groups and clones that the `next` file dissolves.
 fn keep_disabled(roles: &mut BTreeMap<ResourceId, TargetRole>, now: &Config, next: &Config) {
+    if roles.is_empty() {
+        return;
+    }
     for whole in now.written.resources.iter().flat_map(Resource::with_contents) {
         if roles.get(whole.id.as_str()) == Some(&TargetRole::Stopped) && next.written.chain(&whole.id).is_none() {
             for part in whole.parts().into_iter().filter_map(|it| ResourceId::new(&it.id).ok()) {
@@ -61,40 +78,46 @@ impl Cib {
     }
 
     /// Replaces the cluster file. Returns the previous definitions with new names for renamed resources, and these.
-    pub(crate) fn replace_config(&mut self, text: String, config: Arc<Config>) -> (Arc<Config>, Renames) {
+    pub(crate) fn replace_config(&mut self, file: ProposedFile) -> (Definitions, Renames) {
+        let (change, ProposedFile { text, config, .. }) = (file.change_of(self), file);
+        self.touched.add_names(change.touched.as_ref());
         self.forget_stopped();
         self.forget_service_names();
-        let renames = self.renamed_by(&config);
-        self.durable.removed = self.removed_by(&config, &renames);
+        let renames = self.possible_renames(&change);
+        self.durable.removed = self.removed_by(&config, &change, &renames);
         self.rename_resources(&renames, &config);
         keep_disabled(&mut self.durable.overrides.target_roles, &self.config, &config);
-        self.durable.roll_outs = crate::roll_out::roll_outs_for(self, &config, &renames);
+        self.durable.roll_outs = crate::roll_out::roll_outs_for(self, &config, &change, &renames);
         self.durable.text = text;
-        let file = std::mem::replace(&mut self.config, config);
+        self.config = config;
         let old = self.definitions.clone();
-        let before = if renames.is_empty() { Arc::clone(&old) } else { Arc::new(old.with_names(&renames)) };
+        let before =
+            if renames.is_empty() { old.clone() } else { Definitions::new(Arc::new(old.with_names(&renames))) };
         self.update_definitions();
         self.status.nodes.keep_due_probes(&old, &self.definitions, &renames, &self.config);
         self.durable.unprobed = self.cluster().unprobed_services(&BTreeSet::new());
-        self.update_new_resources(&renames, &file);
+        self.update_new_resources(&change, &renames);
         self.durable.redefined.extend(self.cluster().redefined_services(&before));
         (before, renames)
     }
 
     /// Refuses a file in which the instances of an unmanaged resource get other names. The old ones must stop first,
     /// and until then their old definition says whether they are managed.
-    pub(crate) fn check_new_forms(&self, next: &Arc<Config>) -> Result<(), RefusedChange> {
-        let later = LazyCell::new(|| (Definitions::new(Arc::clone(next)), self.config.removed_in(next)));
-        for name in self.definitions.removed_in(next).iter().filter(|it| next.resources.contains_key(*it)) {
+    pub(crate) fn check_new_forms(&self, next: &Arc<Config>, change: &FileChange) -> Result<(), RefusedChange> {
+        let later = LazyCell::new(|| Definitions::new(Arc::clone(next)));
+        let with_stopping = (!self.durable.removed.is_empty()).then(|| FileChange::between(&self.definitions, next));
+        for name in
+            with_stopping.as_ref().unwrap_or(change).removed.iter().filter(|it| next.resources.contains_key(*it))
+        {
             let (cluster, is_new) = (self.cluster(), !self.config.resources.contains_key(name));
             let mut running = self.status.nodes.histories_of(name.as_str()).filter(|(.., it)| it.may_run());
             let is_unmanaged = running.any(|(node, ..)| cluster.is_unmanaged(node, name))
                 || self.config.nodes.keys().all(|node| cluster.is_unmanaged(node, name));
             let hint = if is_unmanaged && is_new {
                 format!("add it as it was, or stop it by hand and run: paceline resource cleanup {name}")
-            } else if is_unmanaged && later.1.contains(name) {
+            } else if is_unmanaged && change.removed.contains(name) {
                 "first manage it, or end maintenance mode".to_owned()
-            } else if !later.0.may_be_managed(name) && cluster.may_run(name) {
+            } else if !later.may_be_managed(name) && cluster.may_run(name) {
                 "make it unmanaged when they have stopped".to_owned()
             } else {
                 continue;
@@ -106,24 +129,20 @@ impl Cib {
     }
 
     /// Returns the resources whose old definitions must be kept if `next` replaces the cluster file.
-    fn removed_by(&self, next: &Config, renames: &Renames) -> Vec<RemovedResources> {
-        let goes = |config: &Config| -> BTreeSet<ResourceId> {
-            config.removed_in(next).into_iter().filter(|name| self.cluster().may_run(name)).collect()
-        };
+    fn removed_by(&self, next: &Config, change: &FileChange, renames: &Renames) -> Vec<RemovedResources> {
         let mut kept: Vec<RemovedResources> = self.durable.removed.clone();
         for old in &mut kept {
-            let goes = config::stored::parse_format(&old.text, self.durable.protocol)
-                .config
-                .map(|config| goes(&config))
-                .unwrap_or_default();
-            old.names.retain(|name| goes.contains(name));
+            let since = old.config(self.durable.protocol).map(|it| FileChange::between(&it, next)).unwrap_or_default();
+            old.names.retain(|name| since.removed.contains(name) && self.cluster().may_run(name));
         }
-        let mut names = goes(&self.config);
+        let mut names = BTreeSet::from_iter(change.removed.iter().filter(|it| self.cluster().may_run(it)).cloned());
         names.retain(|name| !renames.contains_key(name) && kept.iter().all(|old| !old.names.contains(name)));
         names.retain(|name| !self.has_only_waited(name));
         let mut protections = self.durable.overrides.protections.clone();
         protections.retain(|it| it.resource().is_some_and(|name| next.written.chain(name.as_str()).is_none()));
-        kept.push(RemovedResources { text: self.durable.text.clone(), protections, names });
+        let parsed = Memo::default();
+        parsed.update(|_| Arc::new(Some(Arc::clone(&self.config))));
+        kept.push(RemovedResources { text: self.durable.text.clone(), protections, names, parsed });
         kept.retain(|old| !old.names.is_empty());
         kept
     }
@@ -144,12 +163,12 @@ impl Cib {
         self.durable.new_resources.contains(name) && !self.status.started.contains(name) && !self.is_stopping(resource)
     }
 
-    /// Updates [`crate::Durable::new_resources`] for the file that has replaced the one `before`.
-    fn update_new_resources(&mut self, renames: &Renames, before: &Config) {
+    /// Updates [`crate::Durable::new_resources`] for the file that has become active.
+    fn update_new_resources(&mut self, change: &FileChange, renames: &Renames) {
         let started = std::mem::take(&mut self.status.started);
         let waiting = self.durable.new_resources.iter().map(|name| renames.get(name).unwrap_or(name));
         let waiting = waiting.filter(|name| !started.contains(*name) && self.config.resources.contains_key(*name));
-        let changed = before.with_names(renames).new_in(&self.config);
+        let changed = &change.redefined - &renames.values().cloned().collect();
         self.durable.new_resources = Arc::new(waiting.chain(&changed).cloned().collect());
         // The file may have corrected a path.
         for name in &changed {
@@ -171,10 +190,8 @@ impl Cib {
         // The last file first: an older one may order its resources relative to those that the last one removed.
         for old in self.durable.removed.iter().rev() {
             let names: BTreeSet<ResourceId> = old.names.difference(&self.status.stopped).cloned().collect();
-            if !names.is_empty()
-                && let Some(config) = config::stored::parse_format(&old.text, self.durable.protocol).config
-            {
-                let config = config.with_protections(&(&old.protections | protections), held);
+            if let Some(config) = old.config(self.durable.protocol).filter(|_| !names.is_empty()) {
+                let config = Config::clone(&config).with_protections(&(&old.protections | protections), held);
                 self.definitions = Definitions::new(Arc::new(self.definitions.with_removed(&config, &names)));
             }
         }
@@ -186,7 +203,12 @@ impl Cib {
         if self.durable.removed.is_empty() && self.durable.service_names.is_empty() {
             return;
         }
-        let ended: Vec<ResourceId> = self.stopping().filter(|name| !self.cluster().may_run(name)).cloned().collect();
+        let candidates = if self.awaits_many_stops() { None } else { Some(self.stopping()) };
+        let ended = Vec::from_iter(candidates.into_iter().flatten().filter(|it| !self.cluster().may_run(it)).cloned());
+        if ended.iter().any(|name| self.config.resources.contains_key(name)) {
+            // Their new form takes over.
+            self.touched.add_all();
+        }
         if !ended.is_empty() {
             self.status.stopped.extend(ended.iter().cloned());
             self.update_definitions();
@@ -201,6 +223,14 @@ impl Cib {
             self.forget_stopped();
             self.create_version(context);
         }
+    }
+
+    /// Returns `true` while many resources are removed, and a stop of one is in progress. They then end together.
+    fn awaits_many_stops(&self) -> bool {
+        let mut orders = self.status.nodes.online().flat_map(|(_, node)| node.pending());
+        self.has_one_copy_rules()
+            && self.stopping().nth(MAX_SINGLE_ENDS).is_some()
+            && orders.any(|(id, _, order)| order.key.name == OperationName::Stop && self.is_stopping(id))
     }
 
     /// Drops stopped resources from the durable part, for a version that is created anyway.

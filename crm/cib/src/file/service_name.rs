@@ -9,7 +9,7 @@
 
 use crate::{Cib, NodeStatus, OperationRecord, Status};
 use api::replication::REPLICATION;
-use config::{Config, Protection, Renames, ResourceId};
+use config::{Config, FileChange, Protection, Renames, ResourceId};
 use resource_agents::Operation;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -174,10 +174,10 @@ impl Cib {
         }
     }
 
-    /// Returns the resources, groups and clones that `next` only renames. Their services can keep running, unless the
-    /// new name belongs to a removed resource that may still run.
-    pub fn renamed_by(&self, next: &Config) -> Renames {
-        let mut renames = self.config.renamed_in(next);
+    /// Returns the resources, groups and clones that a change only renames. Their services can keep running, unless
+    /// the new name belongs to a removed resource that may still run.
+    pub fn possible_renames(&self, change: &FileChange) -> Renames {
+        let mut renames = change.renames.clone();
         // A resource that is still stopping in its former form, such as a clone, keeps its name for that.
         renames.retain(|old, _| !self.is_stopping(old));
         let is_used = |name: &ResourceId| self.is_stopping(name) || self.status.nodes.knows(name);
@@ -240,6 +240,9 @@ impl Cib {
             let cluster = &mut self.durable.attributes.cluster;
             let record = cluster.remove(&format!("{REPLICATION}{service}"));
             cluster.extend(record.map(|it| (format!("{REPLICATION}{resource}"), it)));
+        }
+        if !ended.is_empty() {
+            self.touched.add_all();
         }
         !ended.is_empty()
     }

@@ -26,6 +26,7 @@ impl Cib {
         }
         if held != self.durable.overrides.held {
             self.durable.overrides.held = held;
+            self.touched.add_all();
             self.update_definitions();
             self.create_version(context);
         }

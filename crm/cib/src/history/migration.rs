@@ -189,9 +189,18 @@ impl Cluster<'_> {
     /// Returns the resources that may be migrating, or may have migrated without a trace in the histories.
     #[must_use]
     pub fn possibly_migrating(self) -> BTreeSet<ResourceId> {
+        self.possibly_migrating_among(None)
+    }
+
+    /// Like [`Cluster::possibly_migrating`], but may omit those that are not in `scope`.
+    fn possibly_migrating_among(self, scope: Option<&config::Scope>) -> BTreeSet<ResourceId> {
         let properties = &self.config.properties;
         let mut found = Vec::new();
         for (node, status) in self.nodes.iter() {
+            let histories = match scope {
+                Some(names) => Vec::from_iter(names.iter().flat_map(|name| status.resources.instances(name))),
+                None => Vec::from_iter(&status.resources),
+            };
             let awaits_fencing = match status.state {
                 NodeState::Lost { .. } => !status.has_said_goodbye,
                 NodeState::Unseen => properties.startup_fencing,
@@ -205,7 +214,7 @@ impl Cluster<'_> {
                 let is_moving = |it: &History| {
                     it.ran_when_last_known() || it.pending.values().any(|pending| pending.migration.is_some())
                 };
-                let moving = status.resources.iter().filter(|(_, history)| is_moving(history)).map(|(id, _)| id);
+                let moving = histories.iter().filter(|(_, history)| is_moving(history)).map(|(id, _)| *id);
                 // With limits of discovery, a node without a history may never be probed.
                 let awaits_probe = |id: &&ResourceId| match status.resources.get(*id) {
                     Some(history) => history.activity() == Activity::Unknown,
@@ -214,7 +223,7 @@ impl Cluster<'_> {
                 let unsettled = moving.chain(status.arrivals.iter().filter(awaits_probe));
                 found.extend(unsettled.filter(|id| self.definitions.may_migrate(id)).cloned());
             }
-            let sent = status.resources.iter().flat_map(|(id, history)| sent_migrations(node, id, history));
+            let sent = histories.into_iter().flat_map(|(id, history)| sent_migrations(node, id, history));
             found.extend(sent.filter(|it| it.call.is_none() || self.nodes.is_unanswered(it)).map(|it| it.resource));
         }
         found.iter().map(crate::incident::base_resource).collect()
@@ -224,13 +233,16 @@ impl Cluster<'_> {
     pub(crate) fn check_migrations(
         self,
         next: &Arc<Config>,
-        renames: impl FnOnce() -> Renames,
+        change: &config::FileChange,
+        renames: &Renames,
     ) -> Result<(), RefusedChange> {
-        let migrating = self.possibly_migrating();
+        // Without `allow-migrate`, no probe gets lost unless a service or the names of its instances change.
+        let migrating =
+            self.possibly_migrating_among(change.touched.as_ref().filter(|_| !self.definitions.has_migration));
         if migrating.is_empty() {
             return Ok(());
         }
-        let (next, renames) = (Definitions::new(Arc::clone(next)), renames());
+        let next = Definitions::new(Arc::clone(next));
         for resource in migrating.iter().filter(|it| self.config.resources.contains_key(*it)) {
             let name = renames.get(resource).unwrap_or(resource);
             let mut targets = self.nodes.keys().filter(|node| self.definitions.may_migrate_to(resource, node));

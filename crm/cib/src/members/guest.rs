@@ -8,7 +8,6 @@ use api::control::Refusal;
 use config::{Config, FencingAction, NodeId, OperationName, ResourceId};
 use fencing::FencingAttempt;
 use membership::Incarnation;
-use std::cell::LazyCell;
 use std::time::Duration;
 
 /// Returns `true` if a probe or a stop has shown that a resource does not run. A failed monitor does not suffice: the
@@ -57,9 +56,8 @@ impl<'c> Cluster<'c> {
 impl Cib {
     /// Checks that nodes which get another resource are off. The state of that resource would count as proof that they
     /// are, although it did not start them. A rename is no other resource.
-    pub(crate) fn may_change_guests(&self, next: &Config) -> Result<(), RefusedChange> {
+    pub(crate) fn may_change_guests(&self, next: &Config, renames: &config::Renames) -> Result<(), RefusedChange> {
         let known = next.guests().filter(|(guest, _)| self.config.nodes.contains_key(*guest));
-        let renames = LazyCell::new(|| self.renamed_by(next));
         for (guest, resource) in known.filter(|(guest, _)| !self.status.nodes.is_off(guest)) {
             let hint = match self.config.guest_of(guest) {
                 Some(old) if renames.get(old).unwrap_or(old) == resource => continue,

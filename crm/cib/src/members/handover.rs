@@ -107,6 +107,7 @@ impl Cib {
     /// Adopts the volatile part of another member's CIB, which has the names of services.
     pub fn adopt_status(&mut self, status: Status) {
         self.set_status(status);
+        self.touched.add_all();
         self.update_definitions();
     }
 
@@ -117,6 +118,7 @@ impl Cib {
         members: &BTreeMap<NodeId, Incarnation>,
         own: &BTreeMap<NodeId, NodeStatus>,
     ) -> Vec<MemberChange> {
+        self.touched.add_all();
         self.sync_nodes();
         self.status.arbiter_replies.clear();
         let mut turns = Vec::new();

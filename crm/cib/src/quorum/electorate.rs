@@ -312,6 +312,7 @@ impl Cib {
             self.durable.forced = None;
         }
         self.set_roll(roll);
+        self.touched.add_all();
         self.create_version(context);
         Some(nodes)
     }

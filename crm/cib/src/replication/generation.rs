@@ -33,6 +33,7 @@ impl fmt::Display for Generation {
 impl Cib {
     /// Creates the first version of a view that has become quorate. It wins over all versions of earlier views.
     pub fn begin_term(&mut self, view: u64) {
+        self.touched.add_all();
         let mut term = Term { view, ..self.durable.generation.term };
         if term.cluster == 0 {
             term.cluster = self.status.founding_ms.unwrap_or(term.epoch).max(1);

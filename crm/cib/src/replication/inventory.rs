@@ -5,8 +5,10 @@
 //! The same applies if the members lose their status while a service has not stopped with its old definition, because
 //! another resource may have that now. The cluster takes such a list at no other time.
 
-use crate::{Cib, Cluster, Definition, NodeState, ViewContext};
-use config::{Config, NodeId, ResourceId};
+use crate::{Cib, Cluster, Definition, Definitions, NodeState, ViewContext};
+use config::{NodeId, ResourceId};
+use std::cell::LazyCell;
+use std::sync::Arc;
 
 /// Maximum number of unknown services that are taken from one list. The node lists again when they have stopped.
 const MAX_UNKNOWN: usize = 32;
@@ -19,10 +21,11 @@ impl<'c> Cluster<'c> {
     }
 
     /// Returns the services that may run on remote nodes, and had another definition `before`.
-    pub(crate) fn redefined_services(self, before: &Config) -> Vec<(NodeId, ResourceId)> {
+    pub(crate) fn redefined_services(self, before: &Definitions) -> Vec<(NodeId, ResourceId)> {
         let known = self.remote_nodes().flat_map(|node| self.nodes[node].resources.iter().map(move |it| (node, it)));
-        let changed =
-            known.filter(|(_, (id, it))| it.may_run() && !before.has_same_service(self.config, id.base_name()));
+        let now = LazyCell::new(|| Definitions::new(Arc::clone(self.config)));
+        let is_changed = |name: &str| before.service(name) != now.service(name);
+        let changed = known.filter(|(_, (id, it))| it.may_run() && is_changed(id.base_name()));
         changed.map(|(node, (id, _))| (node.clone(), id.clone())).collect()
     }
 

@@ -167,17 +167,17 @@ pub(crate) fn apply(
     base: Option<ConfigBase>,
 ) -> Answer {
     let opponent = check_apply(member, &text, base)?;
-    let config = match member.controller.parse_file(&text) {
-        Ok(config) => config,
+    let file = match member.controller.parse_file(&text) {
+        Ok(file) => file,
         Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
     };
-    member.cib().check_new_config(&config)?;
-    member.cib().fencing().check_new_risks(&config)?;
+    member.cib().check_new_config(&file)?;
+    member.cib().fencing().check_new_risks(&file.config)?;
     let author = member.author(now, client);
     if let Some(view) = member.view().filter(|_| opponent.is_some()).map(|view| view.ring.number) {
         member.moved = true;
         let change = CibChange::Configure { view, base, text, author };
-        return member.controller.repair_fencing(client, config, change, now.at).map(|()| None);
+        return member.controller.repair_fencing(client, file.config, change, now.at).map(|()| None);
     }
     member.controller.ask_members(client, text, base, author, now.at);
     Ok(None)

@@ -26,14 +26,15 @@ pub(crate) fn request(
     mut file: Option<CheckedFile>,
 ) -> Answer {
     member.check_change_allowed()?;
-    let config = match member.controller.parse_file(text) {
-        Ok(config) => config,
+    let proposed = match member.controller.parse_file(text) {
+        Ok(proposed) => proposed,
         Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
     };
-    let cib = member.cib();
+    let (cib, config) = (member.cib(), &proposed.config);
+    let change = proposed.change_of(cib);
     let online = config.nodes.keys().filter(|node| cib.online_incarnation(node).is_some()).cloned().collect();
-    let validated = (validate && needs_validation(&config, &cib.config)).then(|| text.to_owned());
-    let mut needs = HostNeeds { online, validated, ..HostNeeds::added_by(&config, &cib.config) };
+    let validated = (validate && needs_validation(config, &change)).then(|| text.to_owned());
+    let mut needs = HostNeeds { online, validated, ..HostNeeds::added_by(config, &cib.config, &change) };
     // The member that reads the metadata of a device does not have the file, so it learns here if a lock-out is enough.
     for (device, node) in &mut needs.devices {
         device.accepts_lock_out_only =

@@ -164,11 +164,12 @@ pub(in crate::planning) fn is_old(
     started: &Definition,
 ) -> bool {
     let place = facts.resource_named(id.as_str()).zip(facts.node_named(node.as_str()));
+    let is_replaced = || cib.definitions.service(id.base_name()) != cib.config.find_service(id.base_name());
     cib.config.resources.get(id.base_name()) != Some(&started.agent)
         || place.is_some_and(|(at, on)| digest::parameters(facts, at, on, "start", 0) != started.params)
         // In these two cases, the facts have the definition of an earlier file.
         || cib::roll_out_of(cib, id).is_some_and(|(_, it)| it.is_outdated(id, node))
-        || !cib.durable.removed.is_empty() && !cib.definitions.has_same_service(&cib.config, id.base_name())
+        || !cib.durable.removed.is_empty() && is_replaced()
 }
 
 /// Returns the state of a stop that is not in the plan; `None` on a lost node that is not fenced.

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 fn alpha_only_votes(cib: &mut Cib) {
     let text = cib.durable.text.replace("\"10.0.0.1\"]", "\"10.0.0.1\"]\nrole = \"vote-only\"");
     let config = config::parse(&text).config.unwrap();
-    cib.replace_config(text, config.into());
+    cib.replace_config(crate::ProposedFile::new(&text, config, cib));
     assert!(cib.cluster().is_vote_only(&node("alpha")));
 }
 

@@ -2,6 +2,7 @@
 
 use api::control::ControlRequest;
 use api::image::{ImageQuery, ImageState, describe_missing_image};
+use api::problem::Topic;
 use api::{HostReport, join_names};
 use client::{Client, Failure, Output};
 use config::{Config, Container, Mount, NodeId, ResourceId};
@@ -28,7 +29,9 @@ pub(crate) fn prepare_images(
     }
     let (old, status) = (client.request_config()?, client.request_status()?);
     let is_changed = |name: &ResourceId| old.resources.get(name) != config.resources.get(name);
-    let has_risk = |name: &ResourceId| status.risks.iter().any(|it| it.subject.starts_with(&format!("{name} on ")));
+    let has_risk = |name: &ResourceId| {
+        status.risks.iter().any(|it| matches!(it.subject.topic(), Topic::Instance(id, _) if id == name))
+    };
     let has_same_places = old.written.constraints.locations == config.written.constraints.locations;
     let mut users: BTreeMap<ImageQuery, Vec<(&ResourceId, &Container)>> = BTreeMap::new();
     for (name, it) in containers {

@@ -56,6 +56,8 @@ pub struct OptionError {
     pub message: String,
     /// Suggested correction.
     pub hint: Option<String>,
+    /// `true` if the name is unknown, but similar to that of an option.
+    pub is_misspelt: bool,
 }
 
 impl OptionTable {
@@ -110,12 +112,14 @@ impl OptionTable {
             let peers = all().filter_map(|option| option.peer);
             let mut others = [&CLUSTER, &QUORUM].into_iter().filter(|_| matches!(self, OptionTable::Properties));
             let header = others.find(|it| it.all().any(|option| option.name == name)).map_or("", |it| it.header);
-            let hint = match nearest_name(name, names.iter().copied().chain(peers)) {
+            let meant = nearest_name(name, names.iter().copied().chain(peers));
+            let hint = match meant {
                 _ if !header.is_empty() => format!("set it in {header} of the cluster file: paceline config edit"),
                 Some(meant) => format!("did you mean {meant}?"),
                 None => format!("valid names: {}", names.join(", ")),
             };
-            OptionError { message: format!("there is no {} {name:?}", self.option_term()), hint: Some(hint) }
+            let message = format!("there is no {} {name:?}", self.option_term());
+            OptionError { message, hint: Some(hint), is_misspelt: meant.is_some() }
         })
     }
 
@@ -130,6 +134,7 @@ impl OptionTable {
         match pacemaker_value.or_else(|| convert_file_value(kind, text)) {
             Some(value) => Ok(ParsedOption { name: option.name, value }),
             None => Err(OptionError {
+                is_misspelt: false,
                 message: format!("invalid value for {name}: {text:?}"),
                 hint: Some(match kind {
                     ValueKind::Score => "valid values: a whole number, \"mandatory\" or \"never\"".to_owned(),

@@ -100,11 +100,17 @@ impl Configuration {
         if let Some(node) = self.holding_node(name) {
             return Some(format!("paceline node online {node}"));
         }
-        let origin = self.chain(name)?.into_iter().rfind(|it| {
+        self.unmanaged_by(name).map(|origin| format!("paceline resource manage {origin}"))
+    }
+
+    /// Returns the resource, group or clone that must be managed again for this resource to be.
+    #[must_use]
+    pub fn unmanaged_by(&self, name: &str) -> Option<ResourceId> {
+        let origin = self.chain(name).filter(|_| self.holding_node(name).is_none())?.into_iter().rfind(|it| {
             let mut always = it.meta.iter().filter(|set| set.rule.is_none());
             always.any(|set| set.values.managed == Some(false) || set.values.maintenance == Some(true))
         });
-        origin.map(|it| format!("paceline resource manage {}", it.id))
+        ResourceId::new(&origin?.id).ok()
     }
 }
 

@@ -11,7 +11,7 @@ use crate::dropped::DroppedChanges;
 use crate::moved_passwords;
 use crate::secrets::HostKey;
 use anyhow::{Context, Result, bail};
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use cib::{Durable, Generation};
 use config::NodeId;
@@ -128,7 +128,7 @@ pub fn find_risk(directory: &Path, me: &NodeId) -> Option<Risk> {
     let what = lacks_space.then_some("space").or(lacks_inodes.then_some("inodes"))?;
     let advice = format!("Make room on that disk, but delete nothing in {path}");
     let text = format!("the disk of {path} on {me} is almost full: it is low on free {what}");
-    Some(Risk::new(ProblemKind::Disk, format!("{path} on {me}"), text).with_advice(advice))
+    Some(Risk::new(ProblemKind::Disk, Topic::Label(format!("{path} on {me}")), text).with_advice(advice))
 }
 
 /// Opens or creates a file, and keeps its blocks.

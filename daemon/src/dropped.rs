@@ -1,7 +1,7 @@
 //! Archive of changes that this node had stored, and that the cluster does not have: for example those of a partition
 //! that continued while quorum was forced elsewhere. Each is a risk until an operator moves its file away.
 
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use cib::Durable;
 use config::NodeId;
@@ -69,7 +69,7 @@ impl DroppedChanges {
                  kept there as {path}"
             );
             Some(
-                Risk::new(ProblemKind::Configuration, format!("{path} on {me}"), text)
+                Risk::new(ProblemKind::Configuration, Topic::Label(format!("{path} on {me}")), text)
                     .with_advice("Make the changes again if you need them, then delete this file"),
             )
         };

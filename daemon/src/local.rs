@@ -4,7 +4,7 @@
 
 use crate::Misconfigured;
 use anyhow::{Context, Result, bail};
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use config::NodeId;
 use serde::Deserialize;
@@ -138,7 +138,7 @@ impl LocalConfig {
             return None;
         }
         let text = format!("{} on {node} has no effect, and is not the active configuration", path.display());
-        let risk = Risk::new(ProblemKind::Configuration, format!("cluster.toml of {node}"), text);
+        let risk = Risk::new(ProblemKind::Configuration, Topic::Label(format!("cluster.toml of {node}")), text);
         Some(risk.with_remedy("Delete it. To change the cluster", "paceline config edit"))
     }
 }

@@ -1,6 +1,6 @@
 //! Risks that the ring thread's status shows: links that are down, and nodes that only some members reach.
 
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use config::NodeId;
 use membership_io::{PeerStatus, RingThreadStatus};
@@ -50,7 +50,7 @@ fn link_risks(
             let (one, other) = if me < peer { (me, peer) } else { (peer, me) };
             let name = format!("link {} between {one} and {other}", at + 1);
             let text = format!("{name} is down: the loss of the other one separates them");
-            Risk::new(ProblemKind::Link, name, text).with_remedy("See", "paceline link status")
+            Risk::new(ProblemKind::Link, Topic::label(name), text).with_remedy("See", "paceline link status")
         }));
     }
     risks
@@ -77,7 +77,7 @@ mod tests {
             let peers = [(node(name), peer(links))].into();
             link_risks(&node(own), &peers, |_| is_member, |_| None)
                 .into_iter()
-                .map(|risk| risk.subject)
+                .map(|risk| risk.subject.to_string())
                 .collect::<Vec<_>>()
         };
         assert_eq!(found("alpha", "beta", &[true, true], true), [""; 0]);

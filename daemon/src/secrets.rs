@@ -4,7 +4,7 @@ use crate::last_known::LastKnownFile;
 use crate::local::LocalConfig;
 use anyhow::{Context, Result};
 use api::control::{ControlResponse, Refusal};
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use config::{Config, NodeId, SecretId, SecretUser, SecretValue, SecretValues};
 use membership_io::durable;
@@ -59,7 +59,7 @@ impl HostKey {
              {error}. Correct this before the daemon ends",
             self.path.display()
         );
-        Some(Risk::new(ProblemKind::Certificate, format!("{} of {me}", SecretKey::FILE), text))
+        Some(Risk::new(ProblemKind::Certificate, Topic::Label(format!("{} of {me}", SecretKey::FILE)), text))
     }
 
     fn load(&self, first: fn(&Path) -> io::Result<SecretKey>) -> io::Result<SecretKey> {

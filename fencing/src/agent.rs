@@ -116,10 +116,22 @@ pub fn action_result(
     finished: &InvocationResult,
     directories: &[PathBuf],
 ) -> Result<(), String> {
-    let (name, agent) = (&device.name, &device.agent);
+    let why = failure_cause(device, command, finished, directories);
+    why.map_or(Ok(()), |why| Err(single_line(&format!("{} {command}: {why}", device.name))))
+}
+
+/// Returns the cause that [`action_result`] names after the device and the command; `None` for a success.
+#[must_use]
+pub fn failure_cause(
+    device: &Device,
+    command: Command,
+    finished: &InvocationResult,
+    directories: &[PathBuf],
+) -> Option<String> {
+    let agent = &device.agent;
     let words = reason_of(&redact(&finished.stderr, &device.params));
-    let why = match &finished.exit {
-        Exit::Code(0) => return Ok(()),
+    Some(match &finished.exit {
+        Exit::Code(0) => return None,
         Exit::Code(code) => words.unwrap_or_else(|| format!("{agent} failed: exit code {code}, no error message")),
         Exit::Signal(signal) => format!("{agent} was killed by signal {signal}"),
         Exit::TimedOut => {
@@ -133,8 +145,7 @@ pub fn action_result(
             format!("fence agent {agent} is not installed on this node; searched {}", places.join(", "))
         }
         Exit::NotStarted(StartError::Forbidden(why) | StartError::Other(why)) => why.clone(),
-    };
-    Err(single_line(&format!("{name} {command}: {why}")))
+    })
 }
 
 fn agent_invocation(agent: &str, directories: &[PathBuf], stdin: String, timeout: Duration) -> Invocation {

@@ -239,12 +239,12 @@ fn run_simulation(mut command: Command, seeds: u64) -> Result<Option<(String, St
 
 #[cfg(test)]
 mod tests {
-    use super::{ANSWERS, FILES, PLANNED, RINGS, later_release, replication, root};
+    use super::{ANSWERS, AVAILABILITY, FILES, PLANNED, RINGS, later_release, replication, root};
 
     /// The runs that change this code are too long for CI.
     #[test]
     fn the_code_of_each_planted_bug_exists_once() {
-        let lists = [RINGS, FILES, PLANNED, ANSWERS].map(|it| (it.sources, it.mutants));
+        let lists = [RINGS, FILES, PLANNED, ANSWERS, AVAILABILITY].map(|it| (it.sources, it.mutants));
         let mutants = lists.into_iter().chain([("", later_release::CHANGES)]).flat_map(|(sources, mutants)| {
             mutants.iter().map(move |mutant| (root().join(sources).join(mutant.file), mutant.from))
         });

@@ -159,9 +159,8 @@ impl Args {
         summary.jobs.retain(|job| summary.resources.iter().any(|it| it.has_name(&job.with)));
         summary.fencing.retain(|fencing| is_shown(fencing.node.as_str()));
         summary.failures.retain(|it| is_shown(it.resource.base_name()) || is_shown(it.node.as_str()));
-        summary.risks.retain(|risk| risk.subject.split(' ').any(is_shown));
-        let names = shown.join(" ");
-        summary.problems.retain(|it| it.concerns(&names) || it.kind == api::problem::ProblemKind::NoQuorum);
+        summary.risks.retain(|risk| risk.subject.names().any(is_shown));
+        summary.problems.retain(|it| it.names().any(is_shown) || it.kind == api::problem::ProblemKind::NoQuorum);
         summary.overrides.retain(|set| set.what.split(' ').take(1).chain(set.undo.split(' ')).any(is_shown));
         Ok(is_up)
     }

@@ -95,7 +95,7 @@ pub(super) fn remaining_users(situation: &Situation, summary: &Summary, ticket: 
     // The constraints of deleted resources are no longer known.
     let removed = summary.risks.iter().filter(|it| it.kind == ProblemKind::Removed);
     let mut users = BTreeSet::from_iter(removed.map(|it| format!("it may need the ticket: {}", it.text)));
-    let unverified = summary.risks.iter().filter(|it| it.kind == ProblemKind::Ticket && it.subject == ticket);
+    let unverified = summary.risks.iter().filter(|it| it.kind == ProblemKind::Ticket && it.subject.as_str() == ticket);
     users.extend(unverified.map(|it| it.text.clone()));
     let facts = scheduler::facts::read(situation);
     let in_maintenance = facts.nodes.iter().find(|it| it.maintenance);

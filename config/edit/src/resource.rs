@@ -46,8 +46,7 @@ fn is_clone_option(name: &str) -> bool {
 
 /// Returns `true` for a meta attribute that only agents can know, unless it looks like a typing mistake.
 fn is_free_meta(of: OptionTable, name: &str) -> bool {
-    matches!(of, OptionTable::Meta | OptionTable::Clone)
-        && of.option_name(name).is_err_and(|error| !error.hint.is_some_and(|hint| hint.starts_with("did you mean")))
+    matches!(of, OptionTable::Meta | OptionTable::Clone) && of.option_name(name).is_err_and(|error| !error.is_misspelt)
 }
 
 /// Sets meta attributes. An empty value deletes an attribute.

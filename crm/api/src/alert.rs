@@ -1,6 +1,6 @@
 //! Builds the invocations that run alert agents, with the event in Pacemaker's `CRM_alert_*` environment variables.
 
-use crate::problem::{Handling, ProblemKind, Severity};
+use crate::problem::{Handling, ProblemKind, Severity, Subject, serde_with_subject};
 use config::{Alert, AlertProgram, SecretSource, WEBHOOK_COMMAND, secrets_in_line, url_secret};
 use resource_agents::{Invocation, InvocationResult, reason_of, redact, redact_values};
 use serde::{Deserialize, Serialize};
@@ -17,6 +17,8 @@ pub type Variables = Vec<(&'static str, String)>;
 
 /// Problem of which a recipient has got a message, and not yet the one about its end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(remote = "Self")]
+#[schemars(rename = "OpenAlert")]
 pub struct OpenAlert {
     /// Checksum of the alert's name and the recipient.
     pub recipient: u32,
@@ -25,7 +27,8 @@ pub struct OpenAlert {
     /// Kind of the problem.
     pub kind: ProblemKind,
     /// Subject of the problem.
-    pub subject: String,
+    #[schemars(with = "String")]
+    pub subject: Subject,
     /// Highest severity in a message.
     pub severity: Severity,
     /// Most urgent handling in a message.
@@ -33,6 +36,8 @@ pub struct OpenAlert {
     /// Beginning of the problem, milliseconds since 1970.
     pub since_ms: u64,
 }
+
+serde_with_subject!(OpenAlert);
 
 impl OpenAlert {
     /// Returns the data of a message in the cluster with this name. `state` is "open" or "resolved".
@@ -45,7 +50,7 @@ impl OpenAlert {
             ("problem", self.kind.as_str().to_owned()),
             ("severity", self.severity.as_str().to_owned()),
             ("state", state.to_owned()),
-            ("subject", self.subject.clone()),
+            ("subject", self.subject.to_string()),
         ]
     }
 }

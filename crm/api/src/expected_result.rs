@@ -55,8 +55,8 @@ impl ExpectedResult {
         // An unmanaged service is meant to outlast its resource.
         let managed = before.resources.iter().filter(|it| it.managed);
         let left = after.risks.iter().filter(|it| it.kind == ProblemKind::Removed);
-        let left = left
-            .filter(|risk| managed.clone().any(|it| risk.subject.split([' ', ':']).next() == Some(it.name.as_str())));
+        let was_managed = |id: &ResourceId| managed.clone().any(|it| it.name.as_str() == id.base_name());
+        let left = left.filter(|risk| risk.subject.resource().is_some_and(was_managed));
         all.extend(left.map(ToString::to_string));
         let has_all_nodes =
             after.nodes.iter().all(|it| matches!(it.state, NodeCondition::Online | NodeCondition::VoteOnly));
@@ -67,7 +67,7 @@ impl ExpectedResult {
                 self.missing_instances(old, resource, has_all_nodes).or_else(|| self.wrong_place(old, resource));
             let remote = after.nodes.iter().filter(|it| it.is_remote && resource.nodes.contains(&it.name));
             let mut unreachable = remote.filter(|node| {
-                after.risks.iter().any(|it| it.kind == ProblemKind::Link && it.subject == node.name.as_str())
+                after.risks.iter().any(|it| it.kind == ProblemKind::Link && it.subject.node() == Some(&node.name))
             });
             let unknown = unreachable.next().filter(|_| self.requires(resource));
             let wrong =
@@ -148,15 +148,15 @@ impl ExpectedResult {
     }
 
     fn unfinished_roll_outs(&self, before: &Summary, after: &Summary) -> Vec<String> {
-        let is_required = |clone: &str| {
-            let mut parts =
-                after.resources.iter().filter(|it| it.clone.as_ref().is_some_and(|it| it.as_str() == clone));
+        let is_required = |clone: &ResourceId| {
+            let mut parts = after.resources.iter().filter(|it| it.clone.as_ref() == Some(clone));
             parts.any(|it| self.requires(it) && !it.disabled && !it.intended)
         };
         let failed = after.risks.iter().filter(|it| it.kind == ProblemKind::RollOut);
-        let failed =
-            failed.filter(|it| !before.risks.contains(it) || is_required(&it.subject)).map(ToString::to_string);
-        let waiting = after.roll_outs.iter().filter(|it| it.failure.is_none() && is_required(it.clone.as_str()));
+        let failed = failed
+            .filter(|it| !before.risks.contains(it) || it.subject.resource().is_some_and(is_required))
+            .map(ToString::to_string);
+        let waiting = after.roll_outs.iter().filter(|it| it.failure.is_none() && is_required(&it.clone));
         failed
             .chain(
                 waiting
@@ -267,6 +267,7 @@ mod tests {
             nodes: nodes.iter().map(|name| node(name)).collect(),
             promoted: Vec::new(),
             note: None,
+            note_has_remedy: false,
             wait_reason: None,
             service: None,
             instances: Vec::new(),

@@ -5,27 +5,33 @@ mod find;
 mod kind;
 mod node;
 mod service;
+mod subject;
 
 pub use find::find_problems;
 pub use kind::ProblemKind;
 pub use service::failures_of;
+pub(crate) use subject::serde_with_subject;
+pub use subject::{Absence, Subject, Topic};
 
 use crate::event::IncidentId;
 use crate::text::{format_long_span, list_services};
-use config::ResourceId;
+use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::time::Duration;
 
 /// One cause, with all that follows from it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(remote = "Self")]
+#[schemars(rename = "Problem")]
 pub struct Problem {
     /// Identity of the problem within its cluster, such as "node/beta". It stays the same until the problem ends.
     pub key: String,
     /// Kind of the problem.
     pub kind: ProblemKind,
     /// Node, resource, link or other object that the problem is about; empty for the whole cluster.
-    pub subject: String,
+    #[schemars(with = "String")]
+    pub subject: Subject,
     /// Severity of the problem.
     pub severity: Severity,
     /// Party that ends the problem.
@@ -55,6 +61,8 @@ pub struct Problem {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub incident: Option<IncidentId>,
 }
+
+serde_with_subject!(Problem);
 
 /// Severity of a [`Problem`]. The number is the exit status of a check plugin (Nagios, Icinga, Checkmk, Sensu).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
@@ -130,12 +138,13 @@ impl Handling {
 
 impl Problem {
     /// Creates a warning that needs an operator.
-    fn new(kind: ProblemKind, subject: impl fmt::Display, cause: impl Into<String>) -> Problem {
+    fn new(kind: ProblemKind, topic: impl Into<Topic>, cause: impl Into<String>) -> Problem {
+        let subject = Subject::new(topic);
         let (since_ms, reaction, remedy, resources, down, details, incident) = Default::default();
         Problem {
             key: kind.key(&subject),
             kind,
-            subject: subject.to_string(),
+            subject,
             severity: Severity::Warning,
             handling: Handling::Operator,
             since_ms,
@@ -148,6 +157,12 @@ impl Problem {
             details,
             incident,
         }
+    }
+
+    /// Returns `true` for the problem of this node: it is missing, or must be fenced.
+    #[must_use]
+    pub fn is_of_node(&self, node: &NodeId) -> bool {
+        self.kind == ProblemKind::Node && self.subject.node() == Some(node)
     }
 
     /// Returns the title, with the length of an outage at the time `wall_ms`.
@@ -169,10 +184,8 @@ impl Problem {
         }
     }
 
-    /// Returns `true` if the problem is about a node or resource that a text of names has, such as "web on beta".
-    #[must_use]
-    pub fn concerns(&self, names: &str) -> bool {
-        let own = || self.subject.split([' ', ':']).chain(self.resources.iter().map(ResourceId::as_str));
-        names.split([' ', ':']).any(|name| !name.is_empty() && own().any(|it| it == name))
+    /// Returns the names by which a search for a node or resource finds the problem.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.subject.names().chain(self.resources.iter().map(ResourceId::as_str))
     }
 }

@@ -1,7 +1,7 @@
 //! State of the reboots of hosts: the node that has its turn, and those that wait.
 
 use crate::Author;
-use crate::problem::ProblemKind;
+use crate::problem::{ProblemKind, Topic};
 use crate::risk::Risk;
 use config::{JobId, NodeId, ResourceId, mask_line};
 use membership::Incarnation;
@@ -202,7 +202,10 @@ impl Reboots {
             }
             None => return None,
         };
-        Some(Risk::new(ProblemKind::Reboot, "", text).with_remedy(advice, format!("paceline cluster reboot {option}")))
+        Some(
+            Risk::new(ProblemKind::Reboot, Topic::Cluster, text)
+                .with_remedy(advice, format!("paceline cluster reboot {option}")),
+        )
     }
 }
 

@@ -1,7 +1,7 @@
 //! Risks that the agent of a replicated service reports for an instance. The row of its kind has their texts.
 
 use crate::join_some;
-use crate::problem::{ProblemKind, Remedy};
+use crate::problem::{ProblemKind, Remedy, Topic};
 use crate::risk::Risk;
 use config::{NodeId, ResourceId, RiskText};
 use resource_agents::single_line;
@@ -50,7 +50,7 @@ impl ReportedRisk {
             command: command.map(fill),
             can_lose_data: false,
         });
-        Risk { remedy, ..Risk::new(ProblemKind::Database, format!("{topic} of {resource}"), fill(text)) }
+        Risk { remedy, ..Risk::new(ProblemKind::Database, Topic::Label(format!("{topic} of {resource}")), fill(text)) }
     }
 
     fn texts(&self, name: &str) -> impl Iterator<Item = &str> {

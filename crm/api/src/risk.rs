@@ -3,27 +3,29 @@
 //! Each node reports the risks of its own host. `summary/risks.rs` adds those that follow from the CIB. Operators see
 //! them as [problems](crate::problem).
 
-use crate::problem::{ProblemKind, Remedy};
+use crate::problem::{ProblemKind, Remedy, Subject, Topic, serde_with_subject};
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// Subject of the risk that the next failure of a node costs quorum.
-pub const NEXT_FAILURE: &str = "next-failure";
-
 /// A condition that costs a service with the next failure or change.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(remote = "Self")]
+#[schemars(rename = "Risk")]
 pub struct Risk {
     /// Kind of the risk.
     pub kind: ProblemKind,
     /// Node, resource, link or other object that the risk is about; empty for the whole cluster.
-    pub subject: String,
+    #[schemars(with = "String")]
+    pub subject: Subject,
     /// Cause and effect of the risk.
     pub text: String,
     /// Step that ends the risk.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub remedy: Option<Remedy>,
 }
+
+serde_with_subject!(Risk);
 
 impl fmt::Display for Risk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -34,8 +36,8 @@ impl fmt::Display for Risk {
 
 impl Risk {
     /// Creates a risk.
-    pub fn new(kind: ProblemKind, subject: impl fmt::Display, text: impl Into<String>) -> Risk {
-        Risk { kind, subject: subject.to_string(), text: text.into(), remedy: None }
+    pub fn new(kind: ProblemKind, topic: impl Into<Topic>, text: impl Into<String>) -> Risk {
+        Risk { kind, subject: Subject::new(topic), text: text.into(), remedy: None }
     }
 
     /// Adds the command that helps, with the words before it.
@@ -60,14 +62,14 @@ impl Risk {
     #[must_use]
     pub fn of_keys(node: &NodeId, problem: &str) -> Risk {
         let text = format!("{node} could not join again after a restart of its daemon: {problem}");
-        Risk::new(ProblemKind::Certificate, format!("keys of {node}"), text)
+        Risk::new(ProblemKind::Certificate, Topic::Label(format!("keys of {node}")), text)
             .with_remedy("To replace the keys", format!("paceline cluster keys renew {node}"))
     }
 
     /// Returns `true` for the risk that the next failure of a node costs quorum.
     #[must_use]
     pub fn is_next_failure(&self) -> bool {
-        self.kind == ProblemKind::Quorum && self.subject == NEXT_FAILURE
+        *self.subject.topic() == Topic::NextFailure
     }
 
     /// Returns `true` if both are the same risk, even if its description has changed.
@@ -140,10 +142,10 @@ impl HostProblem {
                 );
                 let advice =
                     format!("After a move by hand: `paceline resource cleanup {resource}`. Otherwise run on {node}");
-                return Risk::new(ProblemKind::RunsTwice, format!("{resource} on {node}"), text)
+                return Risk::new(ProblemKind::RunsTwice, (resource, node), text)
                     .with_remedy(advice, format!("systemctl stop {unit}"));
             }
-            HostFault::WrongUnit(text) => return Risk::new(ProblemKind::Configuration, resource, text),
+            HostFault::WrongUnit(text) => return Risk::new(ProblemKind::Configuration, Topic::label(resource), text),
             HostFault::MissingFile(_) | HostFault::MissingUnit(_) => (missing, "install it".to_owned()),
             HostFault::MaskedUnit(unit) => (missing, format!("systemctl unmask {unit}")),
             HostFault::MissingImage { command, .. } => (missing, command.clone()),
@@ -155,7 +157,7 @@ impl HostProblem {
             }
         };
         let text = format!("{resource} cannot run on {node}: {problem}");
-        Risk::new(ProblemKind::Resource, format!("{resource} on {node}"), text).with_remedy(
+        Risk::new(ProblemKind::Resource, (resource, node), text).with_remedy(
             format!("To fix this on {node}: {remedy}; then"),
             format!("paceline resource cleanup {resource}"),
         )
@@ -168,9 +170,8 @@ mod tests {
 
     #[test]
     fn a_risk_stays_the_same_when_its_description_changes() {
-        let clock = |seconds: u32| Risk::new(ProblemKind::Clock, "beta", format!("{seconds} s ahead"));
-        assert!(
-            clock(9).is_same(&clock(10)) && !clock(9).is_same(&Risk::new(ProblemKind::Clock, "gamma", "9 s ahead"))
-        );
+        let clock = |node, text| Risk::new(ProblemKind::Clock, &config::NodeId::new(node).unwrap(), text);
+        assert!(clock("beta", "9 s ahead").is_same(&clock("beta", "10 s ahead")));
+        assert!(!clock("beta", "9 s ahead").is_same(&clock("gamma", "9 s ahead")));
     }
 }

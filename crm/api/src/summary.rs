@@ -156,6 +156,9 @@ pub struct ResourceSummary {
     pub intended: bool,
     /// Remark as a sentence, for example why the primitive is not in its target state.
     pub note: Option<String>,
+    /// `true` if `note` ends with the command that helps. Only the daemon knows this, where it finds the problems.
+    #[serde(skip)]
+    pub note_has_remedy: bool,
     /// Reason why the primitive waits for the stop of another one, a secret or an operator.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wait_reason: Option<String>,
@@ -283,6 +286,9 @@ pub struct OverrideSummary {
     pub what: String,
     /// Command that removes the override, such as "paceline node online alpha".
     pub undo: String,
+    /// Unmanaged resource that `undo` manages again. Only the daemon knows this, where it finds the problems.
+    #[serde(skip)]
+    pub manages: Option<ResourceId>,
 }
 
 /// Failures of a resource on a node.

@@ -14,7 +14,7 @@
 use crate::apply::{ChangeNews, ViewContext, require_quorum};
 use crate::{Activity, Cib, Cluster, Jobs, NodeState};
 use api::control::Refusal;
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use api::{Author, JobEnd, JobRun, RefusedChange};
 use config::{Job, JobId, NodeId, OperationName, ResourceId, Schedule};
@@ -318,7 +318,7 @@ impl<'c> Jobs<'c> {
                     "job {name} does not run until after {}, because its last run was scheduled for that time",
                     format_minute(due)
                 );
-                return Some(Risk::new(ProblemKind::Job, name, text).with_remedy(
+                return Some(Risk::new(ProblemKind::Job, Topic::Job(name.clone()), text).with_remedy(
                     "Check the clocks of all nodes. If they are right now",
                     format!("paceline job reset {name}"),
                 ));
@@ -329,13 +329,13 @@ impl<'c> Jobs<'c> {
                 let why =
                     self.new_run(job, wall_ms, &unmanaged()).err().map(|why| format!(": {why}")).unwrap_or_default();
                 let text = format!("job {name} has not run at {}{why}. It runs as soon as it can", format_minute(due));
-                return Some(Risk::new(ProblemKind::Job, name, text));
+                return Some(Risk::new(ProblemKind::Job, Topic::Job(name.clone()), text));
             }
             let run = last?;
             let failure = run.end.as_ref()?.failure.as_ref()?;
             let text = format!("job {name} failed on {}: {failure}", run.node);
             Some(
-                Risk::new(ProblemKind::Job, name, text)
+                Risk::new(ProblemKind::Job, Topic::Job(name.clone()), text)
                     .with_remedy("To see its output", format!("paceline job status {name}")),
             )
         };

@@ -34,7 +34,8 @@ impl Nodes {
     /// Checks that all members can write their state: a node that returns may need their disks. `refusal` begins the
     /// message.
     pub fn check_disks(&self, refusal: &str) -> Result<(), RefusedChange> {
-        let mut risks = self.online().flat_map(|(node, it)| it.risks.iter().filter(|it| it.subject == node.as_str()));
+        let mut risks =
+            self.online().flat_map(|(node, it)| it.risks.iter().filter(|it| it.subject.node() == Some(node)));
         let Some(risk) = risks.find(|it| it.kind == ProblemKind::Disk) else { return Ok(()) };
         Err(RefusedChange::new(
             Refusal::Unavailable,

@@ -2,7 +2,7 @@
 
 use crate::Cib;
 use api::control::Refusal;
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use api::{RefusedChange, TicketEdit};
 use config::Ticket;
@@ -62,7 +62,7 @@ impl Cib {
             let text =
                 format!("this site has lost ticket {ticket}, because all nodes may have been off or quorum was forced");
             let advice = "If another site has it now, revoke it here. Only if no other site has it";
-            Risk::new(ProblemKind::Ticket, ticket, text)
+            Risk::new(ProblemKind::Ticket, Topic::label(ticket), text)
                 .with_remedy(advice, format!("paceline ticket grant {ticket}"))
                 .losing_data()
         })

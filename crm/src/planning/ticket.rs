@@ -2,7 +2,7 @@
 
 use super::settings_at;
 use crate::schedule::{Freeze, Wait, configured_name};
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use cib::{Activity, Cib, History};
 use config::{NodeId, ResourceId, Role};
@@ -35,8 +35,9 @@ pub(crate) fn unverified_ticket_risks(cib: &Cib) -> Vec<Risk> {
         let mut names = ticket_dependents(written, rule).into_iter().filter_map(|it| configured_name(&it.id));
         Some((&rule.ticket, names.find_map(|it| Wait::describe_confirmation(cib, &it))?))
     });
-    let risk =
-        |(ticket, doubt)| Risk::new(ProblemKind::Ticket, ticket, format!("ticket {ticket} may be in use: {doubt}"));
+    let risk = |(ticket, doubt)| {
+        Risk::new(ProblemKind::Ticket, Topic::label(ticket), format!("ticket {ticket} may be in use: {doubt}"))
+    };
     BTreeMap::from_iter(doubts).into_iter().map(risk).collect()
 }
 

@@ -144,6 +144,14 @@ impl Wait {
             || matches!(self, Dependency | FailedInMaintenance(_))
     }
 
+    /// Returns `true` if the text ends with the command that helps.
+    pub(crate) fn has_remedy(&self) -> bool {
+        use Wait::{Confirmation, FailedInMaintenance, FailedStop, PostponedStop, Prerequisite, Secret, UnknownRole};
+        matches!(self, Secret(_) | Confirmation(..) | UnknownRole(..) | Prerequisite(..))
+            || matches!(self, FailedStop(..) | PostponedStop(..) | FailedInMaintenance(_))
+            || matches!(self, Wait::Blocked(_, Reason::FailedInMaintenance { .. }))
+    }
+
     /// Returns `true` if the scheduler has planned the action.
     fn is_planned(&self) -> bool {
         !matches!(self, Wait::FailedInMaintenance(_) | Wait::Blocked(..) | Wait::BlockedBySet)

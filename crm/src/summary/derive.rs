@@ -376,7 +376,11 @@ pub(super) fn describe_override(cib: &Cib, active: &ActiveOverride) -> OverrideS
             end_cluster_maintenance(cib),
         ),
     };
-    OverrideSummary { what, undo }
+    let manages = match active {
+        ActiveOverride::Unmanaged(resource) => cib.definitions.written.unmanaged_by(resource.base_name()),
+        _ => None,
+    };
+    OverrideSummary { what, undo, manages }
 }
 
 /// Returns the command that removes the option by which a resource, its group or its clone is unmanaged.

@@ -1,6 +1,6 @@
 //! Risks from what the cluster file has only because an earlier release accepted it.
 
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use cib::Cib;
 use config::stored::OldChoice;
@@ -12,7 +12,7 @@ pub(super) fn leftover_risks(cib: &Cib) -> impl Iterator<Item = Risk> {
     let problems = leftovers.problems.iter().map(move |(message, hint)| {
         let text = format!("{message}. Only an earlier release accepted this");
         let advice = hint.as_ref().map_or("Correct it".to_owned(), |hint| format!("To correct it, {hint}"));
-        Risk::new(ProblemKind::Configuration, message, text).with_remedy(advice, edit)
+        Risk::new(ProblemKind::Configuration, Topic::label(message), text).with_remedy(advice, edit)
     });
     let choices = leftovers.choices.iter().filter_map(move |choice| {
         let (kind, (text, change)) = describe(cib, choice)?;
@@ -23,7 +23,7 @@ pub(super) fn leftover_risks(cib: &Cib) -> impl Iterator<Item = Risk> {
         } else {
             format!("The earlier release accepted this; {change}")
         };
-        Some(Risk::new(kind, choice, text).with_remedy(advice, edit))
+        Some(Risk::new(kind, Topic::label(choice), text).with_remedy(advice, edit))
     });
     problems.chain(choices)
 }

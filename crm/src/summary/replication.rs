@@ -1,7 +1,7 @@
 //! Roles, lags and problems that the agents of replicated services report.
 
 use api::control::{PlannedAction, PromotionLoss};
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::replication::{FORCE_PROMOTION, Lags, REPLICATION, REPLICATION_LAG, Replication, ReplicationState};
 use api::risk::Risk;
 use api::summary::ResourceSummary;
@@ -73,9 +73,9 @@ pub(super) fn reported_risks(cib: &Cib) -> Vec<Risk> {
 /// Returns a risk for each reported problem.
 pub(super) fn replication_risks(cib: &Cib) -> impl Iterator<Item = Risk> {
     reports::<Replication>(cib, REPLICATION).filter_map(|(resource, node, report)| {
-        let subject = format!("{resource} on {node}");
+        let topic = Topic::from((&resource, node));
         let risk =
-            Risk::new(ProblemKind::Replication, &subject, format!("{subject} {}", single_line(&report.problem?)));
+            Risk::new(ProblemKind::Replication, topic.clone(), format!("{topic} {}", single_line(&report.problem?)));
         // A node that is fenced may return with the missing writes.
         let Some(loss) = report.forcing_loses.filter(|_| cib.status.fencing.open.is_empty()) else { return Some(risk) };
         let service = cib.durable.service_names.service_of(&resource);

@@ -62,6 +62,29 @@ impl<'a> KnownInstance<'a> {
     }
 }
 
+/// Remark about a resource.
+struct Note {
+    text: String,
+    /// `true` if the text ends with the command that helps.
+    has_remedy: bool,
+}
+
+impl Note {
+    fn with_remedy(text: String) -> Note {
+        Note { text, has_remedy: true }
+    }
+
+    fn of_obstacle(why: &Wait) -> Note {
+        Note { text: format!("must wait: {why}"), has_remedy: why.has_remedy() }
+    }
+}
+
+impl From<String> for Note {
+    fn from(text: String) -> Note {
+        Note { text, has_remedy: false }
+    }
+}
+
 /// Returns the state of a resource on all nodes together.
 fn resource_state(places: &[KnownInstance<'_>]) -> ResourceCondition {
     let here = || places.iter().filter(|place| place.is_online());
@@ -199,7 +222,25 @@ pub(super) fn summarize_resource(
     let instances =
         known.iter().zip(&places).filter_map(|(known, it)| summarize_instance(cib, now, schedule, known, it));
     let instances = Vec::from_iter(instances);
-    let frozen_note = frozen.map(|it| freeze_note(it, &instances));
+    let note = (blocked.map(|it| Note::with_remedy(cib::describe_blocked(it))))
+        .or_else(|| {
+            let verb = if is_managed(now, hidden?, name) { "was" } else { "is" };
+            Some(format!("may run on {}, where it {verb} unmanaged and was not probed", hidden?).into())
+        })
+        .or_else(|| {
+            let left = || left_running_note(cib, &active).or_else(|| not_recovered_note(cib, name, &places));
+            unverified.clone().or_else(left).map(Note::with_remedy)
+        })
+        .or_else(|| {
+            let is_replaced = cib.is_stopping(name) && schedule?.details.unpromoted.contains_key(name);
+            is_replaced.then(|| "not promoted until all instances of its old definition have stopped".to_owned().into())
+        })
+        .or_else(|| unstoppable.clone().map(Note::with_remedy))
+        .or_else(|| frozen.map(|it| freeze_note(it, &instances).into()))
+        .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
+        .or_else(|| obstacle.map(Note::of_obstacle))
+        .or_else(|| status_remark(cib, now, name, &places))
+        .or_else(|| Some(job_note(schedule?.details.after_jobs.get(name)?, &promoted).into()));
     ResourceSummary {
         lacks_promoted: promoted.is_empty()
             && schedule.is_some_and(|it| it.details.unpromoted.contains_key(name) || obstacle.is_some())
@@ -212,7 +253,7 @@ pub(super) fn summarize_resource(
         instances,
         wanted,
         planned: schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default(),
-        wait_reason: obstacle.map(ToString::to_string).or(unverified.clone()).or(unstoppable.clone()),
+        wait_reason: obstacle.map(ToString::to_string).or(unverified).or(unstoppable),
         outage: None,
         address: if let AgentRef::Service(Service::Address(it)) = agent { Some(it.to_string()) } else { None },
         unit: if let AgentRef::Service(Service::Unit(it)) = agent { Some(it.clone()) } else { None },
@@ -234,28 +275,8 @@ pub(super) fn summarize_resource(
         },
         disabled,
         intended,
-        note: match blocked {
-            Some(blocked) => Some(cib::describe_blocked(blocked)),
-            None => hidden
-                .map(|node| {
-                    let verb = if is_managed(now, node, name) { "was" } else { "is" };
-                    format!("may run on {node}, where it {verb} unmanaged and was not probed")
-                })
-                .or(unverified)
-                .or_else(|| left_running_note(cib, &active))
-                .or_else(|| not_recovered_note(cib, name, &places))
-                .or_else(|| {
-                    let is_replaced = cib.is_stopping(name) && schedule?.details.unpromoted.contains_key(name);
-                    is_replaced
-                        .then(|| "not promoted until all instances of its old definition have stopped".to_owned())
-                })
-                .or(unstoppable)
-                .or(frozen_note)
-                .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
-                .or_else(|| Some(format!("must wait: {}", obstacle?)))
-                .or_else(|| status_remark(cib, now, name, &places))
-                .or_else(|| Some(job_note(schedule?.details.after_jobs.get(name)?, &promoted))),
-        },
+        note_has_remedy: note.as_ref().is_some_and(|it| it.has_remedy),
+        note: note.map(|it| it.text),
         nodes: active,
         promoted,
         service: Some(cib.durable.service_names.service_of(name)).filter(|service| service != name),
@@ -372,7 +393,7 @@ fn placement_note(
     promoted: &[NodeId],
     schedule: Option<&Schedule>,
     quorate: bool,
-) -> Option<String> {
+) -> Option<Note> {
     let wanted = schedule?.placement.get(name)?;
     if wanted.is_empty() || schedule?.intended.contains(name) {
         let (plan, pause) = (schedule?, schedule?.waits.pause(name).map(ToString::to_string));
@@ -386,14 +407,14 @@ fn placement_note(
             }
         }
         why.extend(unable.into_iter().map(|(text, nodes)| format!("on {}: {text}", join_names(nodes))));
-        return Some(why.join("; "));
+        return Some(why.join("; ").into());
     }
     if let Some(stay) = schedule?.details.staying.get(name) {
-        return Some(stay.because.clone());
+        return Some(stay.because.clone().into());
     }
     let waits = &schedule?.waits;
     if let Some(pause) = waits.pause(name) {
-        return Some(pause.to_string());
+        return Some(pause.to_string().into());
     }
     // Nothing starts, stops or changes its role where it is unmanaged.
     let can_change = |node: &&NodeId| is_managed(now, node, name);
@@ -403,7 +424,7 @@ fn placement_note(
     if !missing.is_empty() || too_many {
         let to = join_names(wanted.iter().map(|place| &place.node));
         let lost = places.iter().find(|place| place.is_lost() && active.contains(place.node));
-        return Some(match lost {
+        let text = match lost {
             Some(KnownInstance { node, .. }) if !quorate && !missing.is_empty() => {
                 format!("may still run on {node}; otherwise it will run on {to} once there is quorum")
             }
@@ -414,27 +435,29 @@ fn placement_note(
                 format!("starts on {} once {} is confirmed off", join_names(missing), place.node)
             }
             Some(KnownInstance { node, .. }) => {
-                format!(
+                return Some(Note::with_remedy(format!(
                     "{node} was lost, and it may still run there; when {node} is off: paceline fencing confirm {node}"
-                )
+                )));
             }
             None if let Some(why) = waits.find(name, |it| matches!(it, Wait::Blocked(..) | Wait::BlockedBySet)) => {
-                why.to_string()
+                return Some(Note { text: why.to_string(), has_remedy: why.has_remedy() });
             }
-            None if let Some(why) = waits.obstacle(name) => format!("must wait: {why}"),
+            None if let Some(why) = waits.obstacle(name) => return Some(Note::of_obstacle(why)),
             None => format!("will run on {to}"),
-        });
+        };
+        return Some(text.into());
     }
     let to: Vec<&NodeId> = wanted.iter().filter(|place| place.promoted).map(|place| &place.node).collect();
     let differs =
         to.iter().copied().chain(promoted).filter(can_change).any(|it| to.contains(&it) != promoted.contains(it));
-    match (differs, to.is_empty()) {
-        (true, false) if let Some(why) = waits.obstacle(name) => Some(format!("must wait: {why}")),
+    let text = match (differs, to.is_empty()) {
+        (true, false) if let Some(why) = waits.obstacle(name) => return Some(Note::of_obstacle(why)),
         (true, false) => Some(format!("will be promoted on {}", join_names(to))),
         (true, true) => Some("will be demoted".to_owned()),
         (false, true) => schedule?.details.unpromoted.get(name).map(|why| format!("not promoted on any node: {why}")),
         (false, false) => None,
-    }
+    };
+    text.map(Note::from)
 }
 
 /// Describes the move to `later` that waits for a job.
@@ -449,14 +472,15 @@ fn job_note(later: &[TargetPlace], promoted: &[NodeId]) -> String {
 }
 
 /// Returns a remark about a resource that is in its target state, for example that it is degraded.
-fn status_remark(cib: &Cib, now: &Facts<'_>, name: &ResourceId, places: &[KnownInstance<'_>]) -> Option<String> {
+fn status_remark(cib: &Cib, now: &Facts<'_>, name: &ResourceId, places: &[KnownInstance<'_>]) -> Option<Note> {
     let in_maintenance = now.resource_named(name.as_str()).is_some_and(|at| now[at].meta.maintenance);
     let text = |report: &ActionReport| report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
     let mut active = places.iter().filter(|place| place.is_active());
     active.find_map(|place| {
         let node = place.node;
-        match (place.ignored, place.history.degraded_report()) {
-            _ if place.is_lost() && is_in_maintenance(now, node) => Some(format!(
+        let has_remedy = place.is_lost() && is_in_maintenance(now, node);
+        let text = match (place.ignored, place.history.degraded_report()) {
+            _ if has_remedy => Some(format!(
                 "{node} was lost in maintenance mode, so it is not fenced; to recover its resources elsewhere: {}",
                 end_maintenance(cib, node)
             )),
@@ -472,7 +496,8 @@ fn status_remark(cib: &Cib, now: &Facts<'_>, name: &ResourceId, places: &[KnownI
             )),
             (None, Some(report)) => Some(format!("degraded on {node}{}", text(report))),
             (None, None) => None,
-        }
+        };
+        Some(Note { text: text?, has_remedy })
     })
 }
 

@@ -5,7 +5,7 @@ use super::suspects::{duplicates, find_suspects};
 use crate::schedule::Wait;
 use api::image::{describe_difference, missing_image};
 use api::join_names;
-use api::problem::ProblemKind;
+use api::problem::{Absence, ProblemKind, Topic};
 use api::risk::Risk;
 use api::summary::OverrideSummary;
 use cib::{Activity, Cib, History, NodeState, NodeStatus};
@@ -20,13 +20,13 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     if let Some(forced) = &cib.durable.forced {
         let forced = api::describe_forced_quorum(forced);
         let text = format!("{forced}; this ends when a majority of all nodes is back");
-        risks.push(Risk::new(ProblemKind::Quorum, "forced", text));
+        risks.push(Risk::new(ProblemKind::Quorum, Topic::label("forced"), text));
     }
     for node in cib.votes().voters_to_switch_off().filter(|node| !cib.cluster().can_switch_off(node)) {
         let text =
             format!("nothing is started: quorum was forced without {node}, and the cluster cannot switch it off");
         risks.push(
-            Risk::new(ProblemKind::Quorum, format!("given up {node}"), text)
+            Risk::new(ProblemKind::Quorum, Topic::Absent(Absence::GivenUp, node.clone()), text)
                 .with_remedy(format!("Switch {node} off, then run"), format!("paceline fencing confirm {node}")),
         );
     }
@@ -45,7 +45,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
              It may still run services"
         );
         risks.push(
-            Risk::new(ProblemKind::Quorum, format!("stray {node}"), text)
+            Risk::new(ProblemKind::Quorum, Topic::Absent(Absence::Stray, node.clone()), text)
                 .with_remedy(format!("Switch {node} off, then run"), format!("paceline fencing confirm {node}")),
         );
     }
@@ -76,8 +76,12 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
             "the DRBD resource {disk} is outdated on {node}, so it cannot be promoted there. This ends when DRBD has copied \
              the changes"
         );
+        let topic = match ResourceId::new(disk) {
+            Ok(namesake) => Topic::Instance(namesake, node.clone()),
+            Err(_) => Topic::Label(format!("{disk} on {node}")),
+        };
         risks.push(
-            Risk::new(ProblemKind::Resource, format!("{disk} on {node}"), text)
+            Risk::new(ProblemKind::Resource, topic, text)
                 .with_remedy(format!("To see the progress, run on {node}"), format!("drbdadm status {disk}")),
         );
     }
@@ -116,7 +120,7 @@ fn add_promotion_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             let text = format!("{name} is promoted on {}, but `promoted-max` is {most}", join_names(nodes));
             let remedy = format!("paceline resource cleanup {name}");
             risks.push(
-                Risk::new(ProblemKind::RunsTwice, format!("promoted {name}"), text)
+                Risk::new(ProblemKind::RunsTwice, Topic::Label(format!("promoted {name}")), text)
                     .with_remedy("If the cluster does not demote it, demote it by hand; then", remedy),
             );
         }
@@ -133,7 +137,7 @@ fn add_image_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         for (node, status) in nodes.clone().filter(|(node, _)| cib.config.is_remote(node)) {
             risks.extend(missing_image(agent, &status.images).map(|image| {
                 let text = format!("{resource} cannot start on {node}: the image {image} is missing");
-                Risk::new(ProblemKind::Resource, format!("{resource} on {node}"), text).with_advice("Get it there")
+                Risk::new(ProblemKind::Resource, (resource, node), text).with_advice("Get it there")
             }));
         }
         let images = nodes.clone().flat_map(|(_, status)| &status.images);
@@ -148,7 +152,7 @@ fn add_image_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             let advice =
                 format!("Copy the data, and mount a directory at {volume}. To list older volumes, run on each node");
             risks.push(
-                Risk::new(ProblemKind::Resource, format!("{volume} of {resource}"), text)
+                Risk::new(ProblemKind::Resource, Topic::Label(format!("{volume} of {resource}")), text)
                     .with_remedy(advice, "paceline doctor"),
             );
         }
@@ -173,7 +177,7 @@ fn add_notification_risks(cib: &Cib, risks: &mut Vec<Risk>) {
                  others"
             );
             risks.push(
-                Risk::new(ProblemKind::Resource, format!("notification of {id} on {node}"), text)
+                Risk::new(ProblemKind::Resource, Topic::Label(format!("notification of {id} on {node}")), text)
                     .with_remedy("After a repair", format!("paceline resource cleanup {}", id.base_name())),
             );
         }
@@ -184,11 +188,13 @@ fn add_notification_risks(cib: &Cib, risks: &mut Vec<Risk>) {
 fn add_reminders(cib: &Cib, wall_ms: u64, risks: &mut Vec<Risk>) {
     let properties = &cib.config.properties;
     let limit = format_duration(properties.override_reminder);
-    for OverrideSummary { what, undo } in
+    for OverrideSummary { what, undo, .. } in
         cib.forgotten_overrides(wall_ms).into_iter().map(|it| describe_override(cib, it))
     {
         let text = format!("{what}. This was set more than {limit} ago");
-        risks.push(Risk::new(ProblemKind::Override, what, text).with_remedy("If it is no longer needed", undo));
+        risks.push(
+            Risk::new(ProblemKind::Override, Topic::label(what), text).with_remedy("If it is no longer needed", undo),
+        );
     }
     let interval = config::to_millis(properties.fencing_test_interval);
     if interval == 0 || !properties.fencing_enabled {
@@ -201,7 +207,7 @@ fn add_reminders(cib: &Cib, wall_ms: u64, risks: &mut Vec<Risk>) {
                 format_duration(properties.fencing_test_interval)
             );
             risks.push(
-                Risk::new(ProblemKind::Fencing, format!("test of {node}"), text).with_remedy(
+                Risk::new(ProblemKind::Fencing, Topic::Label(format!("test of {node}")), text).with_remedy(
                     "To test them, which interrupts its services",
                     format!("paceline fencing test {node}"),
                 ),
@@ -226,7 +232,7 @@ fn next_failure_risk(cib: &Cib, arbiter: bool) -> Option<Risk> {
     }
     let critical = critical.iter().map(|node| node.as_str()).collect::<Vec<_>>().join(" or ");
     let text = format!("if {critical} fails, the cluster loses quorum, and all services stop");
-    let risk = Risk::new(ProblemKind::Quorum, api::risk::NEXT_FAILURE, text);
+    let risk = Risk::new(ProblemKind::Quorum, Topic::NextFailure, text);
     Some(match (offline.is_empty(), arbiter, voters.len()) {
         // The problem of the missing node has the remedy.
         (false, ..) => risk,
@@ -287,7 +293,7 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
             };
             let runs = if history.activity() == Activity::Active { "still runs" } else { "may still run" };
             let text = format!("{id} {runs} on {node}, but is no longer in the cluster file{by_hand}");
-            risks.push(Risk::new(ProblemKind::Removed, format!("{id} on {node}"), text));
+            risks.push(Risk::new(ProblemKind::Removed, (id, node), text));
         }
         risks.extend(lock_out_risk(cib, node, status).filter(|_| cib.config.nodes.contains_key(node)));
     }
@@ -297,7 +303,8 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
 fn lock_out_risk(cib: &Cib, node: &NodeId, status: &NodeStatus) -> Option<Risk> {
     let fencing = cib.fencing();
     if status.state == NodeState::Offline && status.was_fenced && fencing.was_locked_out(node) {
-        let risk = Risk::new(ProblemKind::Fencing, node, "it is locked out, but its host may still run services");
+        let text = format!("{node} is locked out, but its host may still run services");
+        let risk = Risk::new(ProblemKind::Fencing, node, text);
         let advice = format!("Reboot {node}. If its services can still stop, it is enough to run there");
         return Some(risk.with_remedy(advice, "paceline cluster start"));
     }
@@ -312,7 +319,7 @@ fn lock_out_risk(cib: &Cib, node: &NodeId, status: &NodeStatus) -> Option<Risk> 
         }
         None => return None,
     };
-    let risk = Risk::new(ProblemKind::Fencing, format!("unfencing of {node}"), text);
+    let risk = Risk::new(ProblemKind::Fencing, Topic::Label(format!("unfencing of {node}")), text);
     Some(match fencing.possible_writers(node).next() {
         Some(id) => risk.with_advice(format!(
             "It gets no access while {id} may run there. If the cluster cannot stop that, reboot {node}"
@@ -325,7 +332,7 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
     if !cib.config.properties.fencing_enabled {
         let text = "fencing is disabled: resources of a lost node are started elsewhere at once, and may run twice";
         risks.push(
-            Risk::new(ProblemKind::Fencing, "", text)
+            Risk::new(ProblemKind::Fencing, Topic::Cluster, text)
                 .with_remedy("When there are fence devices", "paceline property set fencing-enabled=true"),
         );
         return;
@@ -334,7 +341,7 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
     let without = join_names(runs.filter(|node| cib.config.levels.get(*node).is_none_or(Vec::is_empty)));
     if !without.is_empty() {
         let text = format!("no fence device for {without}: without fencing, resources do not fail over");
-        risks.push(Risk::new(ProblemKind::Fencing, "", text));
+        risks.push(Risk::new(ProblemKind::Fencing, Topic::Cluster, text));
     }
     for (guest, resource) in cib.config.guests() {
         if cib.status.nodes.active_nodes(resource).iter().any(|node| !cib.cluster().is_managed(node, resource)) {
@@ -344,13 +351,16 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
     }
     for (node, device) in cib.config.levels.keys().filter_map(|node| Some((node, cib.fencing().pause_risk(node)?))) {
         let (why, advice) = config::describe_pause_risk(node, device);
-        let risk =
-            Risk::new(ProblemKind::Fencing, format!("pause of {node}"), format!("no service starts on {node}. {why}"));
+        let risk = Risk::new(
+            ProblemKind::Fencing,
+            Topic::Label(format!("pause of {node}")),
+            format!("no service starts on {node}. {why}"),
+        );
         risks.push(risk.with_advice(format!("To use it, {advice}")));
     }
     if !cib.config.properties.startup_fencing {
         let text = "`startup-fencing` is off: services of a node that is missing at a cold start may run twice";
-        let risk = Risk::new(ProblemKind::Fencing, "startup-fencing", text);
+        let risk = Risk::new(ProblemKind::Fencing, Topic::label("startup-fencing"), text);
         risks.push(risk.with_remedy("When all nodes have joined", "paceline property unset startup-fencing"));
     }
     for report in cib.fencing().wrong_reports() {
@@ -360,7 +370,7 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             report.describe_error(&cib.config)
         );
         risks.push(
-            Risk::new(ProblemKind::Fencing, format!("{devices} for {node}"), text)
+            Risk::new(ProblemKind::Fencing, Topic::Devices(devices, node.clone()), text)
                 .with_remedy("Or test it", format!("paceline fencing test {node}")),
         );
     }
@@ -370,7 +380,7 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         let what = if cib.online_incarnation(node).is_some() { "a power supply of" } else { "the host of" };
         let text = format!("{what} {node} may still be off: {why}");
         risks.push(
-            Risk::new(ProblemKind::Fencing, format!("power of {node}"), text)
+            Risk::new(ProblemKind::Fencing, Topic::Power(node.clone()), text)
                 .with_remedy("To try again", format!("paceline fencing on {node}")),
         );
     }
@@ -386,8 +396,9 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         for device in cib.status.fencing.failed_calls.iter().filter(|it| it.target == *node).map(|it| &it.device) {
             let text =
                 cib.fencing().device_problem(node, device).map(|why| format!("{device} could not fence {node}: {why}"));
-            risks
-                .extend(text.map(|text| Risk::new(ProblemKind::Fencing, format!("call of {device} for {node}"), text)));
+            risks.extend(text.map(|text| {
+                Risk::new(ProblemKind::Fencing, Topic::Label(format!("call of {device} for {node}")), text)
+            }));
         }
     }
 }
@@ -406,7 +417,7 @@ fn add_agent_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<R
         // If the resource runs nowhere, its own line has the reason.
         for (id, why) in unable.filter(|(id, _)| runs(id) && !cib.cluster().is_banned(id, node)) {
             let text = format!("{id} cannot fail over to {node}: {why}");
-            let risk = Risk::new(ProblemKind::Resource, format!("{id} on {node}"), text)
+            let risk = Risk::new(ProblemKind::Resource, (id, node), text)
                 .with_remedy("When this is fixed", format!("paceline resource cleanup {}", id.base_name()));
             if !risks.iter().any(|known| known.is_same(&risk)) {
                 risks.push(risk);

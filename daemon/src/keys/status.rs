@@ -1,7 +1,7 @@
 //! State of the certificates for clients, and the risks that follow from it.
 
 use api::control::{CertificateReport, KeysReport, NodeKeys};
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Subject, Topic};
 use api::risk::Risk;
 use certificates::Renewal;
 use config::NodeId;
@@ -25,7 +25,7 @@ pub(super) struct KeyStatus {
     /// Time at which the next risk has lasted long enough.
     pub(super) deadline: Option<Instant>,
     /// Time from which each risk counts, by its subject.
-    counts_from: BTreeMap<String, Instant>,
+    counts_from: BTreeMap<Subject, Instant>,
 }
 
 impl KeyStatus {
@@ -39,7 +39,7 @@ impl KeyStatus {
         risks.retain(|it| start(it) <= now);
         risks.extend(renewal.former_signers().filter(|_| cluster.is_some()).map(|node| {
             let text = format!("the former member {node} can still sign certificates");
-            Risk::new(ProblemKind::Certificate, format!("authority on {node}"), text)
+            Risk::new(ProblemKind::Certificate, Topic::Label(format!("authority on {node}")), text)
                 .with_remedy("To replace the authority", REPLACE_COMMAND)
         }));
         KeyStatus { report, risks, deadline: counts_from.values().copied().filter(|it| *it > now).min(), counts_from }
@@ -88,7 +88,7 @@ pub(super) fn needs_new_keys(node: &NodeId, why: &str) -> Risk {
 }
 
 fn find_risks(report: &KeysReport, validity: Duration, now_s: u64) -> Vec<Risk> {
-    let risk = |subject: &str, text: String| Risk::new(ProblemKind::Certificate, subject, text);
+    let risk = |topic: Topic, text: String| Risk::new(ProblemKind::Certificate, topic, text);
     let is_overdue = |it: &CertificateReport| it.expires_s < now_s + validity.as_secs() / 3;
     let mut overdue = report
         .nodes
@@ -100,21 +100,24 @@ fn find_risks(report: &KeysReport, validity: Duration, now_s: u64) -> Vec<Risk> 
         let has_expired = report.authority.expires_s < now_s;
         let when = if has_expired { "has expired".to_owned() } else { format!("expires within {WARNING_DAYS} days") };
         let text = format!("the certificate authority {when}, or a clock is wrong");
-        risks.push(risk("authority", text).with_remedy("To replace it", REPLACE_COMMAND));
+        risks.push(risk(Topic::label("authority"), text).with_remedy("To replace it", REPLACE_COMMAND));
     } else if let Some(signer) = &report.signer {
         risks.extend(overdue.map(|(node, it)| {
             let why = it.problem.clone().unwrap_or(format!("a clock is wrong, or it does not reach {signer}"));
             let text = format!("the certificate of {node} is not renewed: {why}");
-            risk(node.as_str(), text).with_remedy("To try again", format!("paceline cluster keys renew {node}"))
+            risk(node.into(), text).with_remedy("To try again", format!("paceline cluster keys renew {node}"))
         }));
     } else if overdue.next().is_some() || report.is_replacing {
         let text = format!("certificates are not renewed: {NO_SIGNER}");
-        risks.push(risk("authority", text).with_remedy("Start that node, or create a new authority", REPLACE_COMMAND));
+        risks.push(
+            risk(Topic::label("authority"), text)
+                .with_remedy("Start that node, or create a new authority", REPLACE_COMMAND),
+        );
     }
     if !report.awaited.is_empty() {
         let nodes = api::join_names(&report.awaited);
         let text = format!("the old certificate authority is trusted until these nodes have new certificates: {nodes}");
-        risks.push(risk("old authority", text).with_remedy("See", "paceline cluster keys show"));
+        risks.push(risk(Topic::label("old authority"), text).with_remedy("See", "paceline cluster keys show"));
     }
     risks
 }

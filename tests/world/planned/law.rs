@@ -57,7 +57,7 @@ impl Announced {
             it.is_noticed |= status
                 .risks
                 .iter()
-                .any(|risk| risk.kind == ProblemKind::RollOut && risk.subject.starts_with(SERVICES[clone]));
+                .any(|risk| risk.kind == ProblemKind::RollOut && risk.subject.as_str().starts_with(SERVICES[clone]));
         }
         // A move may wait for the job.
         if self.job.is_some() && status.jobs.iter().flat_map(|job| &job.runs).any(|run| run.end.is_none()) {

@@ -30,11 +30,8 @@ pub(super) fn load_fencing(client: &mut Client) -> Result<View, Failure> {
 
 fn fencing(Moment { summary, clock, .. }: &Moment<'_>, nodes: &[Readiness], history: &[HistoryEntry]) -> Content {
     let unready = Vec::from_iter(nodes.iter().filter(|it| it.missing.is_some()).map(|it| &it.node));
-    let is_fenced = |it: &Problem| summary.fencing.iter().any(|one| one.node.as_str() == it.subject);
-    let problem = summary
-        .problems
-        .iter()
-        .find(|it| it.kind == ProblemKind::Fencing || it.kind == ProblemKind::Node && is_fenced(it));
+    let is_fenced = |it: &Problem| summary.fencing.iter().any(|one| it.is_of_node(&one.node));
+    let problem = summary.problems.iter().find(|it| it.kind == ProblemKind::Fencing || is_fenced(it));
     let headline = match problem {
         Some(it) if it.kind == ProblemKind::Node => {
             let mark = if it.handling == Handling::Operator { Mark::Bad } else { Mark::Warn };

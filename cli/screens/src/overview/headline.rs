@@ -60,7 +60,7 @@ impl Overview {
 
     /// Describes the effect of a problem. Its cause is in "Needs you".
     fn describe_problem(&self, summary: &Summary, problem: &Problem, clock: &Clock) -> Headline {
-        let fenced = self.last_fencing(&problem.subject).filter(|_| problem.kind == ProblemKind::Node);
+        let fenced = self.last_fencing(problem.subject.as_str()).filter(|_| problem.kind == ProblemKind::Node);
         let past = self.events.last_incident().filter(|it| fenced.is_some_and(|event| event.incident == Some(it.id)));
         let is_calm = summary.problems.iter().all(|it| it.severity == Severity::Warning);
         let parts = [

@@ -59,10 +59,10 @@ impl Overview {
         let action = command.filter(|_| problem.kind != ProblemKind::Service).and_then(|line| Action::parse(line, ""));
         let show = |place| Button::page(format!("Show {}", problem.subject), place);
         action.and_then(|it| self.button(it)).or_else(|| match problem.kind {
-            ProblemKind::Node if summary.fencing.is_empty() => Some(show(Place::Node(problem.subject.parse().ok()?))),
+            ProblemKind::Node if summary.fencing.is_empty() => Some(show(Place::Node(problem.subject.node()?.clone()))),
             ProblemKind::Node | ProblemKind::Fencing => Some(Button::page("Show fencing", Place::Fencing)),
             ProblemKind::Service | ProblemKind::RollOut => {
-                Some(show(Place::Resource(problem.subject.parse().ok()?, None)))
+                Some(show(Place::Resource(problem.subject.resource()?.clone(), None)))
             }
             ProblemKind::NoQuorum | ProblemKind::Quorum | ProblemKind::Arbiter => {
                 Some(Button::page("Show quorum", Place::Quorum))

@@ -76,7 +76,7 @@ pub fn format_metrics(reading: Option<&Reading>, figures: &EventFigures, is_up: 
         let (severity, handling) = (("severity", it.severity.as_str()), ("handling", it.handling.as_str()));
         page.add_value(
             "paceline_problem",
-            &[("kind", it.kind.as_str()), ("subject", &it.subject), severity, handling],
+            &[("kind", it.kind.as_str()), ("subject", it.subject.as_str()), severity, handling],
             1,
         );
     }

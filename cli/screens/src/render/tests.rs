@@ -67,6 +67,7 @@ fn resource(name: &str, group: Option<&str>, state: ResourceCondition, nodes: &[
         disabled: false,
         intended: false,
         note: None,
+        note_has_remedy: false,
         wait_reason: None,
         service: None,
         instances: nodes
@@ -163,7 +164,7 @@ fn a_cluster_in_trouble_says_so_first_and_what_to_do() {
         ),
     }];
     let text = "alpha has no fence device: if it is lost, its resources cannot be started elsewhere";
-    summary.risks = vec![Risk::new(ProblemKind::Fencing, "alpha", text)];
+    summary.risks = vec![Risk::new(ProblemKind::Fencing, &NodeId::new("alpha").unwrap(), text)];
     summary.resources[1].state = ResourceCondition::Failed;
     summary.resources[1].note =
         Some("monitor failed 3 times on alpha (migration-threshold 3), and no other node may run it".to_owned());
@@ -184,6 +185,7 @@ fn a_cluster_in_trouble_says_so_first_and_what_to_do() {
         log_command: None,
     }];
     summary.overrides = vec![OverrideSummary {
+        manages: None,
         what: "node beta is in standby".to_owned(),
         undo: "paceline node online beta".to_owned(),
     }];

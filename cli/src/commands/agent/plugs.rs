@@ -5,7 +5,7 @@ use crate::commands::secret::read_value;
 use crate::installed::fence_directories;
 use client::Failure;
 use config::{Device, DeviceId, SecretSource};
-use fencing::agent::{Command, action_result, list_invocation};
+use fencing::agent::{Command, failure_cause, list_invocation};
 use resource_agents::{Metadata, redact, single_line};
 use resource_agents_io::scan;
 
@@ -37,8 +37,9 @@ pub(super) fn list(
     let directories = fence_directories();
     let invocation = list_invocation(&device, &directories).map_err(refuse)?;
     let finished = scan::run_blocking(invocation).map_err(|it| refuse(it.to_string()))?;
-    action_result(&device, Command::Monitor, &finished, &directories)
-        .map_err(|why| refuse(why.replacen("device monitor: ", "", 1)))?;
+    if let Some(why) = failure_cause(&device, Command::Monitor, &finished, &directories) {
+        return Err(refuse(single_line(&why)));
+    }
     redact(&finished.stdout, &device.params).lines().for_each(|line| context.output.line(&single_line(line)));
     Ok(())
 }

@@ -333,8 +333,10 @@ pub(super) fn expect_accepted(node: &NodeId, client: &mut Client) -> Result<bool
                 return Ok(true);
             }
             Ok(status) => {
-                if let Some(risk) =
-                    status.risks.iter().find(|it| it.kind == ProblemKind::Certificate && it.subject == node.as_str())
+                if let Some(risk) = status
+                    .risks
+                    .iter()
+                    .find(|it| it.kind == ProblemKind::Certificate && it.subject.node() == Some(node))
                 {
                     return Err(Failure::refused("the backup is outdated").because(&risk.text));
                 }

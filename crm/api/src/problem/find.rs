@@ -3,10 +3,11 @@
 
 use super::node::{find_lost_quorum, find_node_problem, find_reboot};
 use super::service::{add_failures, add_shortages, describe_effect};
-use super::{Handling, Problem, ProblemKind, Severity};
+use super::{Handling, Problem, ProblemKind, Severity, Topic};
 use crate::health::is_down;
 use crate::risk::Risk;
 use crate::summary::{ResourceSummary, Summary};
+use config::{NodeId, ResourceId};
 use std::cmp::Reverse;
 
 /// Problem, with the primitives that belong to it.
@@ -15,11 +16,13 @@ pub(super) struct Draft<'s> {
     pub(super) parts: Vec<&'s ResourceSummary>,
     /// `true` if the cause is only a guess from the state of a node or resource. A risk about that says more.
     pub(super) is_vague: bool,
+    /// Cause for a title that names services instead of the node; `None` if it is the same.
+    pub(super) cause_of_outage: Option<String>,
 }
 
 impl From<Problem> for Draft<'_> {
     fn from(problem: Problem) -> Self {
-        Draft { problem, parts: Vec::new(), is_vague: false }
+        Draft { problem, parts: Vec::new(), is_vague: false, cause_of_outage: None }
     }
 }
 
@@ -32,6 +35,7 @@ impl Draft<'_> {
     fn add_risk(&mut self, risk: &Risk, holds_service: bool) {
         let problem = &mut self.problem;
         if std::mem::take(&mut self.is_vague) {
+            self.cause_of_outage = None;
             let state = std::mem::replace(&mut problem.cause, risk.text.clone());
             problem.details.extend((!state.is_empty()).then_some(state));
             // The daemon of such a node runs and reaches the others.
@@ -75,68 +79,61 @@ pub fn find_problems(summary: &Summary, wall_ms: u64) -> Vec<Problem> {
     problems
 }
 
-fn add_risk(summary: &Summary, all: &mut Vec<Draft<'_>>, risk: &Risk) {
-    let words = Vec::from_iter(risk.subject.split([' ', ':']));
-    let is_about_service = matches!(risk.kind, ProblemKind::Resource | ProblemKind::Replication);
-    let service = summary.resources.iter().find(|it| is_about_service && it.name.as_str() == words[0]);
-    let is_place = |node: &config::NodeId| words.last() == Some(&node.as_str());
-    let explains = |draft: &&mut Draft<'_>| {
-        let Problem { kind, subject, handling, .. } = &draft.problem;
-        let is_absence = *kind == ProblemKind::Node || *kind == ProblemKind::Reboot && *handling == Handling::Planned;
-        match service {
-            Some(it) if is_down(it) => draft.parts.iter().any(|part| part.name == it.name),
-            // A primary notices that its standby is missing.
-            Some(it) if is_absence => {
-                risk.kind == ProblemKind::Replication
-                    && (*kind == ProblemKind::Reboot || it.promoted.iter().any(is_place))
-            }
-            Some(it) => {
-                draft.parts.iter().any(|part| part.name == it.name)
-                    && (draft.is_vague && *handling != Handling::Planned
-                        || super::failures_of(summary, it).any(|it| is_place(&it.node) && !it.is_over))
-            }
-            None if risk.is_next_failure() => is_absence,
-            // A node that cannot store a ring number cannot join.
-            None if *kind == ProblemKind::NoQuorum => {
-                summary.dc.is_none() && risk.kind == ProblemKind::Disk && risk.subject == *subject
-            }
-            None if risk.kind == ProblemKind::Job => {
-                let job = summary.jobs.iter().find(|it| it.name.as_str() == risk.subject);
-                job.is_some_and(|job| draft.parts.iter().any(|it| is_down(it) && it.has_name(&job.with)))
-            }
-            // A device that was wrong about a node is the reason why that one cannot be fenced.
-            None if *kind == ProblemKind::Fencing && risk.kind == *kind => {
-                subject.ends_with(&format!(" for {}", risk.subject))
-            }
-            None => {
-                *kind == ProblemKind::Node
-                    && (risk.subject == *subject
-                        || risk.kind == ProblemKind::Quorum && words.contains(&&**subject)
-                        || risk.subject == format!("power of {subject}"))
-            }
+/// Returns `true` if a problem has the cause of a risk. `service` is the primitive that the risk is about.
+fn explains(summary: &Summary, draft: &Draft<'_>, risk: &Risk, service: Option<&ResourceSummary>) -> bool {
+    let Problem { kind, subject, handling, .. } = &draft.problem;
+    let is_absence = *kind == ProblemKind::Node || *kind == ProblemKind::Reboot && *handling == Handling::Planned;
+    let is_place = |node: &NodeId| matches!(risk.subject.topic(), Topic::Instance(_, place) if place == node);
+    let has_part = |service: &ResourceSummary| draft.parts.iter().any(|part| part.name == service.name);
+    match (service, risk.subject.topic()) {
+        (Some(it), _) if is_down(it) => has_part(it),
+        // A primary notices that its standby is missing.
+        (Some(it), _) if is_absence => {
+            risk.kind == ProblemKind::Replication && (*kind == ProblemKind::Reboot || it.promoted.iter().any(is_place))
         }
-    };
-    if let Some(draft) = all.iter_mut().find(explains) {
-        return match service {
-            None if risk.is_next_failure() && draft.problem.reaction.is_empty() => {
-                draft.problem.reaction.clone_from(&risk.text);
-            }
-            None if risk.is_next_failure() || risk.kind == ProblemKind::Job => {
-                draft.problem.details.push(risk.text.clone())
-            }
+        (Some(it), _) => {
+            has_part(it)
+                && (draft.is_vague && *handling != Handling::Planned
+                    || super::failures_of(summary, it).any(|it| is_place(&it.node) && !it.is_over))
+        }
+        (None, Topic::NextFailure) => is_absence,
+        // A node that cannot store a ring number cannot join.
+        (None, _) if *kind == ProblemKind::NoQuorum => {
+            summary.dc.is_none() && risk.kind == ProblemKind::Disk && risk.subject == *subject
+        }
+        (None, Topic::Job(name)) => {
+            let job = summary.jobs.iter().find(|it| it.name == *name);
+            job.is_some_and(|job| draft.parts.iter().any(|it| is_down(it) && it.has_name(&job.with)))
+        }
+        // A device that was wrong about a node is the reason why that one cannot be fenced.
+        (None, Topic::Node(node)) if *kind == ProblemKind::Fencing && risk.kind == *kind => {
+            matches!(subject.topic(), Topic::Devices(_, target) if target == node)
+        }
+        (None, Topic::Node(node) | Topic::Absent(_, node) | Topic::Power(node)) => draft.problem.is_of_node(node),
+        (None, _) => false,
+    }
+}
+
+fn add_risk(summary: &Summary, all: &mut Vec<Draft<'_>>, risk: &Risk) {
+    let is_about_service = matches!(risk.kind, ProblemKind::Resource | ProblemKind::Replication);
+    let name = risk.subject.resource().filter(|_| is_about_service).map(ResourceId::base_name);
+    let service = name.and_then(|name| summary.resources.iter().find(|it| it.name.as_str() == name));
+    if let Some(draft) = all.iter_mut().find(|it| explains(summary, it, risk, service)) {
+        return match risk.subject.topic() {
+            Topic::NextFailure if draft.problem.reaction.is_empty() => draft.problem.reaction.clone_from(&risk.text),
+            Topic::NextFailure | Topic::Job(_) => draft.problem.details.push(risk.text.clone()),
             // Nothing is forced while a fencing may still bring the solution.
             _ => draft.add_risk(risk, service.is_some_and(is_down) && summary.fencing.is_empty()),
         };
     }
-    let mut problem = Problem { remedy: risk.remedy.clone(), ..Problem::new(risk.kind, &risk.subject, &risk.text) };
-    match (risk.kind, service) {
-        (ProblemKind::RunsTwice, _) => problem.severity = Severity::Critical,
+    let topic = risk.subject.topic();
+    let mut problem = Problem { remedy: risk.remedy.clone(), ..Problem::new(risk.kind, topic.clone(), &risk.text) };
+    match (risk.kind, service, topic) {
+        (ProblemKind::RunsTwice, ..) => problem.severity = Severity::Critical,
         // The failure of an instance can precede and outlast that of the roll-out.
-        (ProblemKind::RollOut, _) => problem.key = ProblemKind::Service.key(&risk.subject),
+        (ProblemKind::RollOut, ..) => problem.key = ProblemKind::Service.key(topic),
         // Several instances on one node can have the same risk.
-        (_, Some(it)) if words.len() > 3 => {
-            problem.key = risk.kind.key(format!("{} on {}", it.name, words[words.len() - 1]))
-        }
+        (_, Some(it), Topic::Instance(_, node)) => problem.key = risk.kind.key(Topic::from((&it.name, node))),
         _ => {}
     }
     match all.iter_mut().find(|it| it.problem.key == problem.key) {

@@ -55,7 +55,7 @@ pub(super) fn find_lost_quorum(summary: &Summary) -> Option<Draft<'_>> {
         ..Problem::new(ProblemKind::NoQuorum, &summary.node, cause)
     };
     let parts = summary.resources.iter().filter(|it| is_down(it)).collect();
-    Some(Draft { problem, parts, is_vague: summary.dc.is_none() })
+    Some(Draft { parts, is_vague: summary.dc.is_none(), ..problem.into() })
 }
 
 /// Returns the problem of a node that is missing or must be fenced.
@@ -94,7 +94,9 @@ pub(super) fn find_node_problem<'s>(summary: &Summary, node: &NodeSummary) -> Op
             Some(Remedy::new(format!("Check the power and network of {name}, or run there"), "paceline cluster start"))
         }
     };
-    Some(Draft { is_vague: true, ..problem.into() })
+    let named = note.as_ref().map(|note| format!("{name} {note}"));
+    let cause_of_outage = named.or_else(|| problem.cause.is_empty().then(|| problem.title.clone()));
+    Some(Draft { is_vague: true, cause_of_outage, ..problem.into() })
 }
 
 fn describe_fencing(summary: &Summary, node: &NodeSummary, fencing: &FencingSummary, problem: Problem) -> Problem {

@@ -1,7 +1,7 @@
 //! Problems of services, and the problem to which a service belongs if it has no cause of its own.
 
 use super::find::Draft;
-use super::{Handling, Problem, ProblemKind, Remedy, Severity};
+use super::{Handling, Problem, ProblemKind, Remedy, Severity, Topic};
 use crate::health::{
     describe_shortage, down_since, has_failed_instance, has_unconfirmed_stop, is_down, left_running_on,
 };
@@ -45,9 +45,7 @@ pub(super) fn add_failures<'s>(
         // The failures of a stopped resource are not the reason for its state.
         let counts = |it: &&FailureSummary| !it.is_over && resource.state != ResourceCondition::Stopped;
         let failures = failures_of(summary, resource).filter(counts);
-        let is_on = |it: &&mut Draft<'_>| {
-            it.problem.kind == ProblemKind::Node && failures.clone().all(|one| one.node.as_str() == it.problem.subject)
-        };
+        let is_on = |it: &&mut Draft<'_>| failures.clone().all(|one| it.problem.is_of_node(&one.node));
         match failures.clone().next_back() {
             None => others.push(resource),
             Some(_) if let Some(node) = all.iter_mut().find(is_on) => node.parts.push(resource),
@@ -89,7 +87,7 @@ fn describe_failures(summary: &Summary, resource: &ResourceSummary, last: &Failu
     let is_stuck = has_no_node || !resource.managed || resource.state == ResourceCondition::Blocked;
     problem.remedy = if is_loop || is_stuck || failures.clone().any(|it| it.is_lasting) {
         let cleanup = || Remedy::new("Correct the cause, then", format!("paceline resource cleanup {name}"));
-        find_manage_remedy(summary, resource).or_else(|| (!names_command(&problem.reaction)).then(cleanup))
+        find_manage_remedy(summary, resource).or_else(|| (has_no_node || !resource.note_has_remedy).then(cleanup))
     } else {
         problem.handling = Handling::Cluster;
         Some(Remedy::new("For details", format!("paceline explain {name}")))
@@ -97,17 +95,11 @@ fn describe_failures(summary: &Summary, resource: &ResourceSummary, last: &Failu
     problem
 }
 
-/// Returns `true` for a note that has its own remedy.
-fn names_command(note: &str) -> bool {
-    note.contains(": paceline ")
-}
-
 /// Returns the command without which the cluster does not start a resource that is down and unmanaged.
 fn find_manage_remedy(summary: &Summary, resource: &ResourceSummary) -> Option<Remedy> {
     let names = [Some(&resource.name), resource.group.as_ref(), resource.clone.as_ref()].into_iter().flatten();
-    let mut lines = names.map(|it| format!("paceline resource manage {it}")).filter(|_| is_down(resource));
-    let line = lines.find(|line| summary.overrides.iter().any(|it| it.undo == *line))?;
-    Some(Remedy::new("To let the cluster start it", line))
+    let find = |name| summary.overrides.iter().find(|it| it.manages.as_ref() == Some(name));
+    Some(Remedy::new("To let the cluster start it", &names.filter(|_| is_down(resource)).find_map(find)?.undo))
 }
 
 /// Describes a primitive that has not failed, unless it is as it should be.
@@ -147,8 +139,7 @@ pub(super) fn add_shortages<'s>(summary: &'s Summary, all: &mut Vec<Draft<'s>>, 
 
 /// Returns the index of the problem of a node on which a primitive may still run.
 fn find_absent_node(all: &[Draft<'_>], resource: &ResourceSummary) -> Option<usize> {
-    let ran_on = |name: &str| resource.nodes.iter().any(|node| node.as_str() == name);
-    all.iter().position(|it| it.problem.kind == ProblemKind::Node && ran_on(&it.problem.subject))
+    all.iter().position(|it| resource.nodes.iter().any(|node| it.problem.is_of_node(node)))
 }
 
 /// Returns the index of the problem that explains the state of a primitive.
@@ -187,17 +178,17 @@ fn describe_own_state<'s>(summary: &Summary, resource: &ResourceSummary, title: 
     let lacks_node = resource.missing() > 0 && summary.nodes.iter().any(|it| is_emptied(it.state));
     let mut problem = Problem { title, ..new_problem(resource, note) };
     let explain = || Remedy::new("To see why", format!("paceline explain {name}"));
-    problem.remedy = find_manage_remedy(summary, resource).or_else(|| (!names_command(&problem.cause)).then(explain));
+    problem.remedy = find_manage_remedy(summary, resource).or_else(|| (!resource.note_has_remedy).then(explain));
     problem.handling = match is_down(resource) {
         _ if has_unconfirmed_stop(resource) => Handling::Operator,
         // Many resources are in these states together.
         false if resource.missing() == 0 && resource.instances.iter().any(|it| it.unmonitored && !it.outdated) => {
-            problem = Problem { title: problem.title, ..Problem::new(ProblemKind::Maintenance, "", "") };
+            problem = Problem { title: problem.title, ..Problem::new(ProblemKind::Maintenance, Topic::Cluster, "") };
             problem.reaction = "The cluster notices no failure during maintenance, and recovers nothing".to_owned();
             Handling::Planned
         }
         _ if is_starting && resource.outage.is_none() && !resource.lacks_promoted => {
-            problem = Problem { title: problem.title, ..Problem::new(ProblemKind::Service, "", "") };
+            problem = Problem { title: problem.title, ..Problem::new(ProblemKind::Service, Topic::Cluster, "") };
             Handling::Planned
         }
         _ if !resource.managed => Handling::Planned,
@@ -230,7 +221,7 @@ pub(super) fn describe_effect(summary: &Summary, draft: Draft<'_>) -> Problem {
     let is_restart =
         summary.nodes.iter().any(|it| it.is_restarting && draft.problem.key == ProblemKind::Node.key(&it.name));
     let has_outage = draft.has_outage() && draft.problem.kind != ProblemKind::NoQuorum && !is_restart;
-    let Draft { mut problem, parts, .. } = draft;
+    let Draft { mut problem, parts, cause_of_outage, .. } = draft;
     problem.reaction = summary.sentence(&problem.reaction);
     problem.resources = parts.iter().map(|it| it.name.clone()).collect();
     let is_out = |it: &&ResourceSummary| has_outage && (is_down(it) || !it.is_serving());
@@ -244,16 +235,12 @@ pub(super) fn describe_effect(summary: &Summary, draft: Draft<'_>) -> Problem {
     let (list, (are, have)) = (list_services(&names), if names.len() == 1 { ("is", "has") } else { ("are", "have") });
     if !has_outage {
         let state = if problem.kind == ProblemKind::Maintenance { "not monitored" } else { "not ready yet" };
-        if problem.subject.is_empty() && parts.len() > 1 {
+        if *problem.subject.topic() == Topic::Cluster && parts.len() > 1 {
             problem.title = format!("{list} {are} {state}");
         }
         return problem;
     }
-    if problem.cause.is_empty() && problem.kind == ProblemKind::Node {
-        problem.cause = problem.title.clone();
-    } else if let Some(rest) = problem.cause.strip_prefix("it ").filter(|_| problem.kind == ProblemKind::Node) {
-        problem.cause = format!("{} {rest}", problem.subject);
-    }
+    problem.cause = cause_of_outage.unwrap_or(problem.cause);
     let times = Vec::from_iter(named.iter().filter_map(|it| down_since(it)));
     let (first, last) = (times.iter().min().copied(), times.iter().max().copied());
     problem.title = match named.iter().filter(|it| has_failed_instance(it)).count() {

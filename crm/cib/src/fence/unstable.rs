@@ -4,7 +4,7 @@
 
 use crate::{ChangeNews, Cib, Fencing, Status};
 use api::OverrideEdit;
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use config::{NodeId, NodeMode, format_duration};
 use serde::{Deserialize, Serialize};
@@ -49,7 +49,7 @@ impl<'c> Fencing<'c> {
                  services until it has stayed online for {}",
                 format_duration(time)
             );
-            Risk::new(ProblemKind::Link, format!("losses of {node}"), text)
+            Risk::new(ProblemKind::Link, Topic::Label(format!("losses of {node}")), text)
                 .with_remedy("To end this now", format!("paceline node online {node}"))
         })
     }

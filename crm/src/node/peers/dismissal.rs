@@ -7,7 +7,7 @@
 use crate::node::{Effect, Member};
 use crate::shell::Moment;
 use api::event::EventKind;
-use api::problem::ProblemKind;
+use api::problem::{Absence, ProblemKind, Topic};
 use api::risk::Risk;
 use cib::Generation;
 use config::NodeId;
@@ -54,7 +54,7 @@ pub(crate) fn dismissal_risk(member: &Member) -> Option<Risk> {
             "{me} was removed from the cluster: do not restore a backup here. If quorum was forced \
              without {me}, the cluster may lack the last changes in `paceline config log`"
         );
-        Risk::new(ProblemKind::Quorum, format!("removed {me}"), text)
+        Risk::new(ProblemKind::Quorum, Topic::Absent(Absence::Removed, me.clone()), text)
             .with_remedy(format!("Save what you need, then run on {me}"), "paceline cluster destroy")
             .losing_data()
     })

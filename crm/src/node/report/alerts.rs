@@ -9,7 +9,7 @@ use crate::shell::Moment;
 use api::AttributeTarget;
 use api::alert::{self, PACEMAKER_VERSION, Variables};
 use api::event::EventKind;
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
 use cib::{ChangeNews, MemberChange};
 use config::{Alert, AlertId, AlertKind, NodeId};
@@ -235,7 +235,7 @@ impl Alerts {
         let me = &member.me;
         let describe = |(name, why): (&AlertId, &String)| {
             let text = format!("alert {name} fails on {me}, so its recipients miss events: {why}");
-            Risk::new(ProblemKind::Alert, format!("{name} on {me}"), text)
+            Risk::new(ProblemKind::Alert, Topic::Label(format!("{name} on {me}")), text)
                 .with_remedy("To test it there", format!("paceline alert test {name}"))
         };
         let failures = self.failing.iter().filter_map(|(name, reasons)| {

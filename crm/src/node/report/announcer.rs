@@ -136,8 +136,8 @@ impl Announcer {
     }
 
     /// Returns `true` if it was reported that this resource runs on more than one node.
-    pub(crate) fn has_announced_doubled(&self, resource: &str) -> bool {
-        self.doubled.iter().any(|name| name.as_str() == resource)
+    pub(crate) fn has_announced_doubled(&self, resource: &ResourceId) -> bool {
+        self.doubled.contains(resource)
     }
 
     /// Reports each resource that runs on more than one node, once.

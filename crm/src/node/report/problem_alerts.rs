@@ -9,7 +9,7 @@ use crate::node::Member;
 use crate::shell::Moment;
 use api::alert::{OpenAlert, Variables};
 use api::incident::{Incident, incidents};
-use api::problem::{Handling, Problem, ProblemKind, Severity};
+use api::problem::{Handling, Problem, ProblemKind, Severity, Subject, Topic};
 use cib::CibChange;
 use config::{Alert, AlertKind};
 use std::collections::BTreeMap;
@@ -151,8 +151,9 @@ impl ProblemAlerts {
         let open = if is_quorate { member.cib().durable.alerts.clone() } else { self.own.clone() };
         let find = |to: u32, key: &str| open.iter().find(|it| it.recipient == to && it.key == key);
         // A problem that has become a part of another one, or that only a missing node knows, has not ended.
-        let is_hidden = |subject: &str| {
-            problems.iter().any(|it| (it.kind == ProblemKind::Node || !it.resources.is_empty()) && it.concerns(subject))
+        let is_hidden = |subject: &Subject| {
+            let causes = problems.iter().filter(|it| it.kind == ProblemKind::Node || !it.resources.is_empty());
+            causes.flat_map(Problem::names).any(|name| subject.names().any(|it| it == name))
         };
         self.due = steady_for.map(|time| now.at + time);
         self.observe(&problems, now);
@@ -161,7 +162,8 @@ impl ProblemAlerts {
                 format!("incident {} has ended: {}. {}", incident.id, incident.cause, incident.describe_outages());
             let Incident { id, wall_ms: since_ms, .. } = incident;
             for (to, alert, recipient) in recipients(&config) {
-                let (key, subject, kind) = (format!("incident/{id}"), String::new(), ProblemKind::Service);
+                let (key, subject, kind) =
+                    (format!("incident/{id}"), Subject::new(Topic::Cluster), ProblemKind::Service);
                 let (severity, handling) = (Severity::Warning, Handling::Cluster);
                 let end = OpenAlert { recipient: to, key, kind, subject, severity, handling, since_ms };
                 if self.begin_message(&end, now.at, now) {
@@ -292,7 +294,7 @@ impl ProblemAlerts {
 
 /// Returns `true` if an incident is about the node or service of a problem, and has not ended before that began.
 fn concerns(incident: &Incident, alert: &OpenAlert) -> bool {
-    let is_subject = |name: &str| name.split(':').next() == Some(&alert.subject);
+    let is_subject = |name: &str| name.split(':').next() == Some(alert.subject.as_str());
     let is_about = incident.steps.iter().any(|it| it.event.subject.as_deref().is_some_and(is_subject));
     let is_failure = is_about && matches!(alert.kind, ProblemKind::Node | ProblemKind::Service);
     // A paused roll-out, and a node without quorum, are not the subject of the failures.
@@ -327,7 +329,7 @@ fn describe_end(member: &Member, ended_ms: u64, alert: &OpenAlert) -> Variables 
         ProblemKind::Node if member.cib().config.nodes.contains_key(subject.as_str()) => format!("{subject} is back"),
         ProblemKind::Service => format!("{subject} has no more problem"),
         ProblemKind::Database => format!("the problem with the {subject} has ended"),
-        _ if subject.is_empty() => format!("the {} problem has ended", kind.as_str()),
+        _ if subject.as_str().is_empty() => format!("the {} problem has ended", kind.as_str()),
         _ => format!("the {} problem of {subject} has ended", kind.as_str()),
     };
     let outages = describe_outages(member, alert).map(|it| format!(". {it}")).unwrap_or_default();

@@ -10,7 +10,7 @@ use crate::shell::Moment;
 use crate::summary::cluster_risks;
 use api::event::EventKind;
 use api::image::FoundImages;
-use api::problem::ProblemKind;
+use api::problem::{ProblemKind, Topic};
 use api::risk::{HostFault, HostProblem, Risk};
 use cib::{Activity, CibChange, Generation};
 use config::{NodeId, ResourceId, format_duration};
@@ -151,7 +151,7 @@ impl Risks {
                 "{me}: address {address} is not assigned to the host (see `ip address`). The ring will use it once it \
                  is assigned"
             );
-            Risk::new(ProblemKind::Address, address, text)
+            Risk::new(ProblemKind::Address, Topic::label(address), text)
         }));
         if let Some(reason) = self.arbiter.as_ref().filter(|_| member.cib().config.quorum.arbiter.is_some()) {
             let text = format!("{me} has no connection to the arbiter: {reason}");
@@ -174,7 +174,7 @@ impl Risks {
         if let Some(dc_state) = dc_state {
             risks.extend(self.clock_risks(member));
             let warnings = Some(dc_state.warned.join("; ")).filter(|warnings| !warnings.is_empty());
-            risks.extend(warnings.map(|text| Risk::new(ProblemKind::Configuration, "", text)));
+            risks.extend(warnings.map(|text| Risk::new(ProblemKind::Configuration, Topic::Cluster, text)));
         }
         risks
     }
@@ -198,7 +198,7 @@ impl Risks {
                  logs do not match",
                 format_duration(seconds)
             );
-            Risk::new(ProblemKind::Clock, node, text).with_advice("Synchronise the clocks, for example with chrony")
+            Risk::new(ProblemKind::Clock, *node, text).with_advice("Synchronise the clocks, for example with chrony")
         };
         wrong.map(describe).collect()
     }
@@ -242,7 +242,7 @@ impl Risks {
         self.due = None;
         let risks = cluster_risks(member.cib(), member.quorum(), own, now.wall_ms);
         let before = std::mem::replace(&mut self.announced, risks.clone());
-        let subject = |risk: &Risk| Some(risk.subject.clone()).filter(|subject| !subject.is_empty());
+        let subject = |risk: &Risk| Some(risk.subject.to_string()).filter(|subject| !subject.is_empty());
         let absent = member.cib().config.nodes.keys().filter(|it| member.cib().online_incarnation(it).is_none());
         let absent = Vec::from_iter(absent.map(|it| ProblemKind::Node.key(it)));
         // The risks of a node end when it is lost, although nothing was repaired.
@@ -258,7 +258,7 @@ impl Risks {
         for risk in &risks {
             let known = before.iter().find(|old| risk.is_same(old));
             // Resources that run twice have an event at once.
-            let has_event = announcer.has_announced_doubled(&risk.subject);
+            let has_event = matches!(risk.subject.topic(), Topic::Resource(it) if announcer.has_announced_doubled(it));
             // The description of a wrong clock changes all the time.
             if known.is_none_or(|old| old.text != risk.text && risk.kind != ProblemKind::Clock)
                 && !(risk.kind == ProblemKind::RunsTwice && has_event)

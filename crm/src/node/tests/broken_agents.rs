@@ -384,7 +384,7 @@ fn a_disabled_service_that_cannot_be_checked_is_not_shown_as_stopped() {
         scenario.wait(20);
         let status = scenario.cluster.summary("beta");
         let differences = ExpectedResult::Stopped(resource("web")).differences(&status, &status);
-        let problem = status.problems.iter().find(|it| it.concerns("web"));
+        let problem = status.problems.iter().find(|it| it.names().any(|name| name == "web"));
         assert_eq!(status.resources[0].state.as_str(), state);
         assert_eq!([differences.is_empty(), problem.is_none()], [state == "stopped"; 2], "{differences:?} {problem:?}");
     }

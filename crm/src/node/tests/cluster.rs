@@ -913,7 +913,10 @@ impl Cluster {
     pub(super) fn summary(&mut self, name: &str) -> api::summary::Summary {
         assert_eq!(self.nodes[name].find_outdated_cache(self.now), None);
         match self.ask(name, ControlRequest::Status) {
-            ControlResponse::Summary(summary) => *summary,
+            ControlResponse::Summary(summary) => {
+                super::risks::assert_wording_decides_nothing(&summary);
+                *summary
+            }
             other => panic!("{other:?}"),
         }
     }

@@ -215,7 +215,8 @@ fn record() -> String {
         cluster.pass(Duration::from_secs(2));
     }
     cluster.step(&node("alpha"), Input::Watchdog { armed: Some(Duration::from_secs(5)) });
-    cluster.step(&node("gamma"), Input::RingRisks(vec![Risk::new(ProblemKind::Link, "alpha", "a link is down")]));
+    cluster
+        .step(&node("gamma"), Input::RingRisks(vec![Risk::new(ProblemKind::Link, &node("alpha"), "a link is down")]));
     cluster.failing.insert("check web".to_owned());
     cluster.pass(Duration::from_secs(12));
     cluster.failing.clear();
@@ -295,7 +296,7 @@ fn record() -> String {
                 recipient: 7,
                 key: "node/gamma".to_owned(),
                 kind: ProblemKind::Node,
-                subject: "gamma".to_owned(),
+                subject: api::problem::Subject::new(&node("gamma")),
                 severity: api::problem::Severity::Critical,
                 handling: api::problem::Handling::Operator,
                 since_ms: 1000,
@@ -311,7 +312,7 @@ fn record() -> String {
                     node: node("beta"),
                     stage: RebootStage::Emptying,
                     wall_ms: 7,
-                    known: vec![Risk::new(ProblemKind::Link, "beta", "a link is down")],
+                    known: vec![Risk::new(ProblemKind::Link, &node("beta"), "a link is down")],
                     unpromotable: Vec::new(),
                     jobs: Vec::new(),
                 }),

@@ -6,8 +6,9 @@ use crate::node::Input;
 use crate::remote::RemoteInput;
 use api::control::ControlRequest;
 use api::event::EventKind;
-use api::problem::ProblemKind;
-use api::risk::{HostFault, HostProblem};
+use api::problem::{ProblemKind, find_problems};
+use api::risk::{HostFault, HostProblem, Risk};
+use api::summary::Summary;
 use api::{OverrideEdit, WatchdogCheck};
 use config::NodeMode;
 use std::time::Duration;
@@ -15,6 +16,26 @@ use std::time::Duration;
 /// Returns the texts of the risks of this kind that a node shows.
 fn shown(cluster: &mut Cluster, name: &str, kind: ProblemKind) -> Vec<String> {
     cluster.summary(name).risks.into_iter().filter(|risk| risk.kind == kind).map(|risk| risk.to_string()).collect()
+}
+
+/// Checks that other words in all risks, notes and overrides of a status lead to the same problems. Each test that
+/// asks for a status does this.
+pub(super) fn assert_wording_decides_nothing(summary: &Summary) {
+    let mut reworded = summary.clone();
+    let Summary { risks, resources, nodes, overrides, .. } = &mut reworded;
+    let of_risks = risks.iter_mut().flat_map(|Risk { text, remedy, .. }| {
+        let remedy = remedy.iter_mut().flat_map(|it| it.command.iter_mut().chain([&mut it.advice]));
+        remedy.chain([text])
+    });
+    let notes = resources.iter_mut().flat_map(|it| &mut it.note).chain(nodes.iter_mut().flat_map(|it| &mut it.note));
+    let of_overrides = overrides.iter_mut().flat_map(|it| [&mut it.what, &mut it.undo]);
+    of_risks.chain(notes).chain(of_overrides).for_each(|text| *text = "other words".to_owned());
+    let [grouping, other] = [summary, &reworded].map(|summary| {
+        Vec::from_iter(find_problems(summary, 0).into_iter().map(|it| {
+            (it.key, it.subject, it.severity, it.handling, it.resources, it.details.len(), it.remedy.is_some())
+        }))
+    });
+    assert_eq!(grouping, other, "{summary:#?}");
 }
 
 #[test]
@@ -75,7 +96,7 @@ fn a_cluster_that_would_not_survive_the_next_failure_says_so() {
     cluster.settle();
     let [risk] = &next(&mut cluster)[..] else { panic!("two of three nodes are at risk") };
     let [problem] = &cluster.summary("alpha").problems[..] else { panic!("the risk belongs to the missing node") };
-    assert!(problem.subject == "gamma" && problem.reaction.to_lowercase().starts_with(risk), "{problem:?}");
+    assert!(problem.is_of_node(&node("gamma")) && problem.reaction.to_lowercase().starts_with(risk), "{problem:?}");
 }
 
 #[test]

@@ -20,6 +20,8 @@ pub(crate) struct Fields<'a> {
     pub(super) span: Range<usize>,
     /// Values by option; `None` if the value is invalid.
     items: BTreeMap<&'static str, Located<Option<ParsedValue<'a>>>>,
+    /// Options in `items`, by their position in the section.
+    given: BTreeMap<usize, &'static Opt>,
 }
 
 impl<'a> Fields<'a> {
@@ -42,16 +44,17 @@ impl<'a> Fields<'a> {
         table: &'a DeTable<'a>,
         report: &mut Report<'_>,
     ) -> Self {
-        let mut items = BTreeMap::new();
+        let (mut items, mut given) = (BTreeMap::new(), BTreeMap::new());
         for (key, value) in table {
-            let Some(option) = section.option(key.get_ref()) else {
+            let Some((at, option)) = section.all().enumerate().find(|(_, it)| it.name == key.get_ref()) else {
                 report_unknown(section, &subject, key, table, report);
                 continue;
             };
             let mut reader = ValueReader { report, subject: format!("`{}` of {subject}", option.name) };
             items.insert(option.name, Located::new(reader.read(option.kind, value), value.span()));
+            given.insert(at, option);
         }
-        let fields = Fields { section, subject, span, items };
+        let fields = Fields { section, subject, span, items, given };
         for option in section.options.iter().filter(|option| matches!(option.standard, OptionDefault::Required)) {
             if !fields.has(option.name) && !table.keys().any(|key| is_other_name(option, key.get_ref())) {
                 let message = format!("{} has no `{}`", fields.subject, option.name);
@@ -63,7 +66,13 @@ impl<'a> Fields<'a> {
 
     /// Returns a table that is not in the file: every option has its default.
     pub(super) fn with_defaults(section: &'static Section) -> Self {
-        Fields { section, subject: section.header.to_owned(), span: 0..0, items: BTreeMap::new() }
+        Fields {
+            section,
+            subject: section.header.to_owned(),
+            span: 0..0,
+            items: BTreeMap::new(),
+            given: BTreeMap::new(),
+        }
     }
 
     /// Returns `true` if the option is set, even if its value is invalid.
@@ -78,7 +87,7 @@ impl<'a> Fields<'a> {
 
     /// Returns all valid options that are set, in the order of the option table.
     pub(super) fn given_options(&self) -> impl Iterator<Item = (&'static Opt, &ParsedValue<'a>)> {
-        self.section.all().filter_map(|option| Some((option, self.items.get(option.name)?.value.as_ref()?)))
+        self.given.values().filter_map(|&option| Some((option, self.items.get(option.name)?.value.as_ref()?)))
     }
 
     /// Returns the options that the table supports.

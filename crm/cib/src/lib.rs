@@ -131,6 +131,7 @@ pub struct Durable {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub inventory_due: BTreeSet<NodeId>,
     /// Last fencings and failed fencing attempts.
+    #[serde(default)]
     pub fencings: fencing::History,
     /// [`FencingStatus::wrong`] at the time of this version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -121,14 +121,18 @@ impl<'a> Trial<'a> {
         }
         let (mut order, mut last_round) = (order, usize::MAX);
         order.sort_by_key(|&at| rounds[at]);
-        for at in order {
-            let is_expected = (rounds[at] <= last_round).then(|| self.run_action(&graph.actions[at].kind)).flatten();
-            if is_expected != Some(true) {
-                last_round = last_round.min(rounds[at]);
+        for round in order.chunk_by(|one, other| rounds[*one] == rounds[*other]) {
+            for &at in round {
+                let kind = &graph.actions[at].kind;
+                let is_expected = (rounds[at] <= last_round).then(|| self.run_action(kind)).flatten();
+                if is_expected != Some(true) {
+                    last_round = last_round.min(rounds[at]);
+                }
+                if is_expected.is_none() {
+                    done.actions[at].kind = ActionKind::Mark { what: String::new() };
+                }
             }
-            if is_expected.is_none() {
-                done.actions[at].kind = ActionKind::Mark { what: String::new() };
-            }
+            self.finish_orders();
         }
         done
     }
@@ -149,6 +153,10 @@ impl<'a> Trial<'a> {
                     self.members.retain(|it| *it != node || !self.cib.status.nodes[it].leaving);
                     return None;
                 }
+                // These end with their round, as in a cluster. One by one, each would change the definitions.
+                if operation.name == OperationName::Stop && self.cib.is_stopping(&operation.resource) {
+                    return Some(true);
+                }
                 let key = OperationKey { name: operation.name, interval: operation.interval };
                 return Some(self.call_agent(&node, &operation.resource, order, key, operation.expect));
             }
@@ -163,6 +171,7 @@ impl<'a> Trial<'a> {
                 self.apply(&CibChange::Forget { node, resource, known }, None).ok()?;
             }
             ActionKind::Fence { node, .. } => {
+                self.finish_orders();
                 if let Some(incarnation) = self.cib.online_incarnation(&node) {
                     self.cib.status.nodes.get_mut(&node)?.state = NodeState::Lost { incarnation };
                 }

@@ -163,8 +163,11 @@ fn a_cleanup_is_not_the_remedy_for_an_unmanaged_service() {
     let mut status = examples::cannot_start("error");
     status["resources"][1]["managed"] = json!(false);
     status["overrides"] = json!([{ "what": "web is unmanaged", "undo": "paceline resource manage web" }]);
-    let needs = examples::overview(status, AccessRole::Admin).needs(&clock());
-    assert_eq!(needs[0].command.as_deref(), Some("paceline resource manage web"));
+    let mut summary: api::summary::Summary = serde_json::from_value(status).unwrap();
+    summary.overrides[0].manages = "web".parse().ok();
+    let mut overview = crate::overview::Overview::default();
+    overview.update(client::News::Status(Box::new(examples::with_problems(summary, examples::NOW))), &clock());
+    assert_eq!(overview.needs(&clock())[0].command.as_deref(), Some("paceline resource manage web"));
 }
 
 #[test]

@@ -401,7 +401,9 @@ impl RunningServices {
             if event.incident.is_none() && self.withdrawn.contains_key(service) {
                 self.demoted.insert(service.clone());
             }
-            self.interrupted.insert(service.clone(), (ran, old.serving.into_iter().collect()));
+            if cib.config.resources.contains_key(service) {
+                self.interrupted.insert(service.clone(), (ran, old.serving.into_iter().collect()));
+            }
         }
         self.running.extend((to > 0).then(|| (service.clone(), new)));
     }

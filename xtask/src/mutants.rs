@@ -5,6 +5,7 @@ mod answers;
 mod availability;
 mod files;
 pub mod later_release;
+mod past_faults;
 mod planned;
 mod replication;
 mod ring;
@@ -36,6 +37,9 @@ pub struct MutantsOptions {
     /// Plant bugs for the laws of availability
     #[arg(long, conflicts_with_all = ["files", "planned", "answers"])]
     availability: bool,
+    /// Plant rare faults that the simulated world once found, for their tests
+    #[arg(long, conflicts_with_all = ["files", "planned", "answers", "availability", "seeds", "replication"])]
+    past_faults: bool,
     /// Switch off each rule of replication, for the model checker
     #[arg(long, conflicts_with_all = ["files", "planned", "answers", "availability", "seeds"])]
     replication: bool,
@@ -119,6 +123,12 @@ const AVAILABILITY: Simulation = Simulation {
     ..PLANNED
 };
 
+const PAST_FAULTS: Simulation = Simulation {
+    mutants: past_faults::MUTANTS,
+    packages: &["--package=paceline-crm", "--package=paceline-api"],
+    ..ANSWERS
+};
+
 /// Runs the mutants. Returns `true` if each of them was detected.
 pub fn run(options: &MutantsOptions) -> Result<bool> {
     if options.replication {
@@ -130,6 +140,8 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
         ANSWERS
     } else if options.availability {
         AVAILABILITY
+    } else if options.past_faults {
+        PAST_FAULTS
     } else if options.planned {
         PLANNED
     } else {
@@ -239,12 +251,12 @@ fn run_simulation(mut command: Command, seeds: u64) -> Result<Option<(String, St
 
 #[cfg(test)]
 mod tests {
-    use super::{ANSWERS, AVAILABILITY, FILES, PLANNED, RINGS, later_release, replication, root};
+    use super::{ANSWERS, AVAILABILITY, FILES, PAST_FAULTS, PLANNED, RINGS, later_release, replication, root};
 
     /// The runs that change this code are too long for CI.
     #[test]
     fn the_code_of_each_planted_bug_exists_once() {
-        let lists = [RINGS, FILES, PLANNED, ANSWERS, AVAILABILITY].map(|it| (it.sources, it.mutants));
+        let lists = [RINGS, FILES, PLANNED, ANSWERS, AVAILABILITY, PAST_FAULTS].map(|it| (it.sources, it.mutants));
         let mutants = lists.into_iter().chain([("", later_release::CHANGES)]).flat_map(|(sources, mutants)| {
             mutants.iter().map(move |mutant| (root().join(sources).join(mutant.file), mutant.from))
         });

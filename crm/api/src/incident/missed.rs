@@ -318,6 +318,17 @@ mod tests {
     }
 
     #[test]
+    fn a_node_that_has_joined_during_an_outage_prefers_the_report_that_has_the_stop() {
+        let report = |from: Vec<NodeId>, down_ms| {
+            let (service, to) = (ResourceId::new("web").unwrap(), vec![node("beta")]);
+            let outage = crate::incident::IncidentOutage { service, from, to, after_ms: 0, down_ms, unnoticed_ms: 0 };
+            vec![Incident { outages: vec![outage], ..incidents(kept(0, &[57])).remove(0) }]
+        };
+        let whole = report(vec![node("gamma")], Some(60_000));
+        assert_eq!(merge_incidents(report(Vec::new(), Some(5_000)), whole.clone()), whole);
+    }
+
+    #[test]
     fn the_size_of_a_reply_is_limited() {
         let long = |failure: u64| {
             let id = failure.to_string();

@@ -139,3 +139,17 @@ fn a_missed_incident_comes_from_the_next_member_if_one_does_not_reply() {
     let ControlResponse::MissedIncidents { incidents, .. } = cluster.answer() else { panic!("no incidents") };
     assert_eq!((incidents[0].cause.as_str(), &incidents[0].reported_by), ("gamma was lost", &Some(node("beta"))));
 }
+
+#[test]
+fn a_primary_that_withdraws_its_score_causes_an_incident() {
+    let clone =
+        "[resources.many]\nagent = \"ocf:test:Stateful\"\n[clones.all]\nresource = \"many\"\npromotable = true\n";
+    let mut cluster = Cluster::idle(THREE, clone);
+    THREE.iter().for_each(|name| cluster.set_attribute(name, "master-many", Some("5")));
+    cluster.pass(MINUTE);
+    let primary = cluster.promoted.first().unwrap().0.clone();
+    cluster.set_attribute(primary.as_str(), "master-many", None);
+    cluster.pass(MINUTE);
+    let found = reported_by(&cluster, "beta");
+    assert!(matches!(&found[..], [it] if it.outages.len() == 1 && it.outages[0].from == [primary]), "{found:#?}");
+}

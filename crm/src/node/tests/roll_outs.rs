@@ -431,3 +431,16 @@ fn no_instance_of_a_new_clone_returns_to_the_definition_of_the_single_service() 
     cluster.pass(Duration::from_secs(60));
     assert!(cluster.running.len() <= 1, "{}", cluster.last_events(70));
 }
+
+#[test]
+fn a_dependent_without_a_role_moves_no_promotion() {
+    for options in ["prefer = { beta = 100 }\n", "prefer = { beta = 1 }\nstickiness = 1000\n"] {
+        let mut cluster = Cluster::idle(THREE, &clone(1, &format!("promotable = true\n{}", address(options))));
+        for name in THREE {
+            cluster.set_attribute(name, "master-many", Some("5"));
+            cluster.pass(Duration::from_secs(5));
+        }
+        assert_eq!(cluster.place("vip").as_deref(), Some("beta"));
+        assert_eq!(Vec::from_iter(&cluster.promoted), [&(node("alpha"), "many".to_owned())], "{options}");
+    }
+}

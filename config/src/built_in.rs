@@ -65,7 +65,7 @@ pub(crate) struct DerivedParameter {
 }
 
 /// Description of a risk that an agent reports. In its texts, `{resource}` stands for the name of the resource,
-/// `{place}` for that with its nodes, `{NAME}` for a reported value or list, and `{NAME.first}` for the start of a list.
+/// `{place}` for that with its nodes, `{NAME}` for a reported value or list, and `{NAME.first}` for its start.
 #[derive(Debug)]
 pub struct RiskText {
     /// Name by which the agent reports the risk.

@@ -1,4 +1,4 @@
-//! What resources and all kinds of constraints have in common: names of resources, and a position in the file.
+//! Common parts of resources and all kinds of constraints: names of resources, and a position in the file.
 
 use crate::written::{Resource, ResourceKind, clear_positions, ids_of_sets};
 use crate::{Colocation, Location, LocationId, LocationSubject, OrderConstraint, ResourceSet, TicketConstraint};

@@ -22,7 +22,7 @@ choice! {
         Move = "paceline resource move",
         /// An operator has banned the resource.
         Ban = "paceline resource ban",
-        /// It is the present move of a rebalance.
+        /// The present move of a rebalance.
         Rebalance = "paceline resource rebalance",
         /// An outdated copy of a DRBD disk must not be promoted.
         OutdatedCopy = "paceline drbd fence-peer",

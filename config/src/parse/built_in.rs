@@ -1,4 +1,4 @@
-//! Options of [built-in kinds](crate::BuiltIn). They are replaced by parameters of the agent before the tables are read.
+//! Options of [built-in kinds](crate::BuiltIn). They become parameters of the agent before the tables are read.
 //! New values have the position of the option that they come from.
 
 use super::fields::Fields;

@@ -96,7 +96,7 @@ pub(crate) enum ClientAnswer {
     Respond(ControlResponse),
     /// This change is submitted for it.
     Submit(CibChange),
-    /// Its request continues with the parsed file.
+    /// Request that continues with the parsed file.
     Continue(Box<ControlRequest>),
 }
 

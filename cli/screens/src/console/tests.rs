@@ -165,8 +165,8 @@ fn a_cleanup_is_not_the_remedy_for_an_unmanaged_service() {
     status["overrides"] = json!([{ "what": "web is unmanaged", "undo": "paceline resource manage web" }]);
     let mut summary: api::summary::Summary = serde_json::from_value(status).unwrap();
     summary.overrides[0].manages = "web".parse().ok();
-    let mut overview = crate::overview::Overview::default();
-    overview.update(client::News::Status(Box::new(examples::with_problems(summary, examples::NOW))), &clock());
+    let mut overview = Overview::default();
+    overview.update(News::Status(Box::new(examples::with_problems(summary, NOW))), &clock());
     assert_eq!(overview.needs(&clock())[0].command.as_deref(), Some("paceline resource manage web"));
 }
 

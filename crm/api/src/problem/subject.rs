@@ -1,4 +1,4 @@
-//! What a risk or problem is about.
+//! Subjects of risks and problems.
 
 use super::ProblemKind;
 use config::{JobId, NodeId, ResourceId};
@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::fmt;
 
-/// What a risk or problem is about. Its printed form is a part of the keys of alerts, and must not change.
+/// Object of a risk or problem. Its printed form is a part of the keys of alerts, and must not change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Topic {
     /// The whole cluster.
@@ -34,11 +34,11 @@ pub enum Topic {
 /// Reason why a node has no vote any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Absence {
-    /// Quorum was forced without it.
+    /// Quorum was forced without the node.
     GivenUp,
-    /// Only a dropped version of the cluster file had it.
+    /// Only a dropped version of the cluster file had the node.
     Stray,
-    /// It was removed from the cluster.
+    /// The node was removed from the cluster.
     Removed,
 }
 

@@ -1,4 +1,4 @@
-//! Keeps dependents away from a failed, unmanaged copy of a resource that they [need](crate::planning::hold::prerequisite).
+//! Keeps dependents away from a failed, unmanaged copy of a resource that they need.
 
 use crate::planning::hold::prerequisite::{failed_prerequisites, with_last_failures};
 use cib::{Activity, Cib};

@@ -37,6 +37,8 @@ pub struct BuiltIn {
     pub(crate) parameters: fn(&Fields<'_>) -> Vec<DerivedParameter>,
     /// Texts for the risks that the agent reports. It sends only values, so no node can invent a remedy.
     pub risks: &'static [RiskText],
+    /// Prefixes of the attributes in which the agent publishes values that change all the time.
+    pub measurements: &'static [&'static str],
     /// Noun for what a promotion can lose, if the agent reports that. Its name follows.
     pub promotion_loss: &'static str,
 }

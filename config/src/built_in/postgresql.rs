@@ -29,6 +29,7 @@ pub(super) const ROW: BuiltIn = BuiltIn {
     check,
     parameters,
     risks: RISKS,
+    measurements: &["replication-lag:", "replication-archive:", "replication-slots:", "replication-settings:"],
     promotion_loss: "the replication slot",
 };
 

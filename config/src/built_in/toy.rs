@@ -18,6 +18,7 @@ pub(super) const ROW: BuiltIn = BuiltIn {
         vec![DerivedParameter { name: "paint", option: "colours", lines }]
     },
     risks: &[],
+    measurements: &[],
     promotion_loss: "",
 };
 

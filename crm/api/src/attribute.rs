@@ -90,11 +90,10 @@ impl Attribute {
         !matches!(self.subject, AttributeTarget::Transient { .. })
     }
 
-    /// Returns `true` for a measurement of a primary, `replication-TOPIC:SERVICE`. It changes all the time, and
-    /// therefore causes no event or alert.
+    /// Returns `true` for a measurement that changes all the time, and therefore causes no event or alert.
     #[must_use]
     pub fn is_measurement(&self) -> bool {
-        self.name.starts_with("replication-") && self.name.contains(':')
+        config::BUILT_IN.iter().flat_map(|kind| kind.measurements).any(|prefix| self.name.starts_with(prefix))
     }
 
     /// Refuses reserved names, and names and values that are too long or have invalid characters.

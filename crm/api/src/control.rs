@@ -861,7 +861,7 @@ impl std::fmt::Display for PromotionLoss {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let PromotionLoss { resource, node, noun, name, is_avoidable } = self;
         let yet = if *is_avoidable { " yet" } else { "" };
-        write!(f, "{resource} loses {noun} {name}: {node} has no copy of it{yet}")
+        write!(f, "{resource} loses {}: {node} has no copy of it{yet}", format!("{noun} {name}").trim_start())
     }
 }
 

@@ -203,8 +203,9 @@ impl Cib {
         if self.durable.removed.is_empty() && self.durable.service_names.is_empty() {
             return;
         }
-        let candidates = if self.awaits_many_stops() { None } else { Some(self.stopping()) };
-        let ended = Vec::from_iter(candidates.into_iter().flatten().filter(|it| !self.cluster().may_run(it)).cloned());
+        let awaits_others = self.awaits_many_stops();
+        let candidates = self.stopping().filter(|name| !awaits_others || self.config.resources.contains_key(*name));
+        let ended = Vec::from_iter(candidates.filter(|it| !self.cluster().may_run(it)).cloned());
         if ended.iter().any(|name| self.config.resources.contains_key(name)) {
             // Their new form takes over.
             self.touched.add_all();
@@ -225,7 +226,8 @@ impl Cib {
         }
     }
 
-    /// Returns `true` while many resources are removed, and a stop of one is in progress. They then end together.
+    /// Returns `true` while many resources are removed, and a stop of one is in progress. They then end together,
+    /// except those whose new form waits for this.
     fn awaits_many_stops(&self) -> bool {
         let mut orders = self.status.nodes.online().flat_map(|(_, node)| node.pending());
         self.has_one_copy_rules()

@@ -336,3 +336,18 @@ fn an_undone_replacement_does_not_stop_the_old_service() {
     assert!(!cluster.calls.keys().any(|it| it.contains("other") || it == "stop disk"), "{}", cluster.last_events(40));
     assert!(runs(&cluster, "disk") && runs(&cluster, "db"));
 }
+
+#[test]
+fn one_slow_stop_among_many_removed_resources_delays_no_new_form_of_another() {
+    let removed = String::from_iter((0..40).map(|number| service(&format!("old{number}"))));
+    let clone = "[clones.all]\nresource = \"many\"\n";
+    let mut cluster = Cluster::idle(THREE, &(removed + &service("many") + clone));
+    cluster.hanging.insert("stop old7".to_owned());
+    cluster.change_file("beta", &service("many"));
+    cluster.pass(Duration::from_secs(5));
+    let running = ["many", "old7"].map(|name| runs(&cluster, name));
+    assert_eq!((running, cluster.running.len()), ([true; 2], 2), "{}", cluster.last_events(30));
+    cluster.hanging.clear();
+    cluster.run();
+    assert!(!runs(&cluster, "old7") && cluster.nodes.values().all(|node| node.cib().durable.removed.is_empty()));
+}

@@ -151,10 +151,12 @@ impl Section {
         self.own().chain(self.shared)
     }
 
-    /// Returns the options that the table does not share. Those of a resource include the options of built-in kinds.
+    /// Returns the options that the table does not share. In a resource, those of built-in kinds follow `address`.
     pub(crate) fn own(&self) -> impl Iterator<Item = &'static Opt> {
         let kinds = if std::ptr::eq(self, &RESOURCE) { crate::BUILT_IN } else { &[] };
-        self.options.iter().chain(kinds.iter().flat_map(|kind| kind.options))
+        let address = kinds.first().and_then(|_| self.options.iter().position(|it| it.name == "address"));
+        let (before, after) = self.options.split_at(address.map_or(0, |at| at + 1));
+        before.iter().chain(kinds.iter().flat_map(|kind| kind.options)).chain(after)
     }
 
     /// Returns `true` if the table contains only other tables.

@@ -82,5 +82,8 @@ mod tests {
                 "{options}: {error:?}"
             );
         }
+        let mistyped = format!("cluster.name = 'x'\n{nodes}resources.pg = {{ agent = 'postgresql', replicas = '3' }}");
+        let problems = crate::parse(&mistyped).problems;
+        assert!(problems.iter().all(|it| !it.message.contains("without_standby")), "{problems:?}");
     }
 }

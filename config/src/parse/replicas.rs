@@ -60,7 +60,9 @@ pub(super) fn read(mut resource: Resource, fields: &Fields<'_>, report: &mut Rep
         report.error(fields.span_of("promoted-max"), message, None);
     }
     resource.meta[0].values.min_healthy_time = None;
-    enclose(resource, MetaAttributes { promotable: has_primary.then_some(true), ..given })
+    // No default replaces an invalid number, because the checks would report that one.
+    let clone_max = fields.given_integer("replicas");
+    enclose(resource, MetaAttributes { clone_max, promotable: has_primary.then_some(true), ..given })
 }
 
 /// Returns the clone of a container's replicas, which have numbers. `instances` are its options, such as their number.

@@ -75,8 +75,8 @@ const FURTHER_CLUSTERS: Range<u64> = 1_000_000..1_000_100;
 /// Number of new clusters at night.
 const NEW_CLUSTERS: u64 = 30_000;
 
-/// Limit for the share of new clusters that violate any rule, per thousand. The measured share is below 2.
-const MAX_VIOLATING: usize = 3;
+/// Limit for the share of new clusters that violate any rule, per 10,000. The measured share is about 1.
+const MAX_VIOLATING: usize = 4;
 
 /// Checks the actions that remain after the audit. They must be safe for every cluster.
 #[test]
@@ -89,7 +89,7 @@ fn new_clusters_are_safe() {
         wrong.first().inspect(|line| println!("seed {seed}: {line}")).is_some()
     });
     let violating = violating.count();
-    assert!(violating * 1000 <= seeds.count() * MAX_VIOLATING, "{violating} clusters violate a rule");
+    assert!(violating * 10_000 <= seeds.count() * MAX_VIOLATING, "{violating} clusters violate a rule");
 }
 
 #[test]

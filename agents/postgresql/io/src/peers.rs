@@ -4,7 +4,7 @@ use super::files::Digests;
 use super::settings::Settings;
 use super::{Error, Result};
 use api::control::{ControlRequest, EventQuery};
-use api::replication::{FORCE_PROMOTION, Lags, REPLICATION, REPLICATION_LAG, Replication};
+use api::replication::{FORCE_PROMOTION, Lags, REPLICATION, Replication};
 use api::summary::{NodeCondition, ResourceSummary, Summary};
 use api::{Attribute, AttributeTarget};
 use client::{Client, DaemonOptions, Failure, Output, TemporaryAttributes};
@@ -18,8 +18,11 @@ use std::time::Duration;
 /// Prefix of promotion scores.
 const SCORE: &str = "master-";
 
-/// Prefixes of the temporary node attributes that only a primary has.
-const OF_PRIMARY: [&str; 4] = [REPLICATION_LAG, "replication-archive:", "replication-slots:", "replication-settings:"];
+/// Returns the prefixes of the temporary node attributes that only a primary has.
+fn primary_prefixes() -> [&'static str; 4] {
+    let row = config::BuiltIn::named(crate::AGENT).expect("this agent has a row");
+    row.measurements.try_into().expect("the row lists lags, archive, slots and settings")
+}
 
 /// Address of a server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,7 +57,7 @@ pub(super) struct Report {
     pub(super) is_restore: bool,
 }
 
-/// State that only a primary reports, in the order of [`OF_PRIMARY`]. Each part is `None` until it is known.
+/// State that only a primary reports, in the order of [`primary_prefixes`]. Each part is `None` until it is known.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct OfPrimary {
     pub(super) lags: Option<Lags>,
@@ -188,7 +191,7 @@ impl Peers {
         let record: Option<Record> = parse(permanent.cluster.get(&name));
         let primary =
             record.as_ref().filter(|it| self.file.1.contains_key(&it.primary)).and_then(|it| nodes.get(&it.primary));
-        let [_, archive, slots, settings] = OF_PRIMARY.map(|prefix| primary?.get(&self.attribute_name(prefix)));
+        let [_, archive, slots, settings] = primary_prefixes().map(|prefix| primary?.get(&self.attribute_name(prefix)));
         Ok(Snapshot {
             record,
             has_lost_record: permanent.cluster.get(&name).is_some_and(|it| it == api::LOST_RECORD),
@@ -230,7 +233,7 @@ impl Peers {
     /// Sets the attributes of a primary.
     pub(super) fn share(&mut self, OfPrimary { lags, archive, slots, settings }: &OfPrimary) -> Result {
         let values = [json!(lags), json!(archive), json!(slots), json!(settings)];
-        let mut all = OF_PRIMARY.into_iter().zip(values);
+        let mut all = primary_prefixes().into_iter().zip(values);
         all.try_for_each(|(prefix, value)| self.set(prefix, (!value.is_null()).then(|| value.to_string())))
     }
 
@@ -239,7 +242,7 @@ impl Peers {
         self.read()?;
         [SCORE, REPLICATION, FORCE_PROMOTION]
             .into_iter()
-            .chain(OF_PRIMARY)
+            .chain(primary_prefixes())
             .try_for_each(|prefix| self.set(prefix, None))
     }
 

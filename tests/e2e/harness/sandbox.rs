@@ -79,6 +79,9 @@ impl CommandResult {
     }
 }
 
+/// Exit status of a command that gets no reply from a daemon.
+const NO_DAEMON: i32 = 3;
+
 /// Runs a command and returns its result.
 fn run_command(command: &mut Command, shown: String) -> Result<CommandResult, String> {
     let output = command.output().map_err(|error| format!("cannot run {shown}: {error}"))?;
@@ -468,6 +471,9 @@ impl Sandbox {
         while Instant::now() < deadline {
             minds.clear();
             for node in nodes {
+                // A node that was fenced may still boot.
+                let replies = || Ok(self.run_on(node, &["quorum", "status"])?.code != NO_DAEMON);
+                poll_until(replies, || format!("the daemon of {node} does not reply"))?;
                 self.paceline(node, &["wait", "--timeout", "20s"])?;
             }
             for node in nodes {

@@ -11,8 +11,19 @@ groups:
           runbook: "/usr/share/doc/paceline/docs/alert-rules.md#pacelinedaemondown"
           summary: "pacelined on {{ $labels.instance }} does not reply"
           description: "Run: systemctl status pacelined"
+      - alert: PacelineSilent
+        # A job is a cluster if it has had `paceline_up`. The alert refers to itself, so that it outlasts this range.
+        expr: >-
+          max by (job) (up) and on (job) (present_over_time(paceline_up[1d]) or ALERTS{alertname="PacelineSilent"})
+          unless on (job) paceline_up == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          runbook: "/usr/share/doc/paceline/docs/alert-rules.md#pacelinesilent"
+          summary: "No node of cluster {{ $labels.job }} replies"
+          description: "Its services may be down. Check the hosts, and run on one: paceline status"
       - alert: PacelineCritical
-        expr: max by (job, kind, subject) (paceline_problem{severity="critical", handling!="planned"})
+        expr: max by (job, kind, subject) (paceline_problem{severity="critical", handling!="planned"} == 1)
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -20,7 +31,7 @@ groups:
           summary: "Cluster {{ $labels.job }} has a critical problem: {{ $labels.kind }} {{ $labels.subject }}"
           description: "For the cause and the remedy, run: paceline status"
       - alert: PacelineWarning
-        expr: max by (job, kind, subject) (paceline_problem{severity="warning", handling!="planned"})
+        expr: max by (job, kind, subject) (paceline_problem{severity="warning", handling!="planned"} == 1)
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -28,7 +39,7 @@ groups:
           summary: "Cluster {{ $labels.job }} has a problem: {{ $labels.kind }} {{ $labels.subject }}"
           description: "For the cause and the remedy, run: paceline status"
       - alert: PacelinePlannedWork
-        expr: max by (job, kind, subject, severity) (paceline_problem{handling="planned", severity="critical"} or paceline_problem{handling="planned", kind="node"})
+        expr: max by (job, kind, subject, severity) (paceline_problem{handling="planned", severity="critical"} == 1 or paceline_problem{handling="planned", kind="node"} == 1)
         for: 5m
         annotations:
           runbook: "/usr/share/doc/paceline/docs/alert-rules.md#pacelineplannedwork"

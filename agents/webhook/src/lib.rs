@@ -76,7 +76,17 @@ fn message(alert: BTreeMap<String, String>) -> Value {
         _ => format!("{}: {}", of("node"), of("desc")),
     };
     let alert: Map<String, Value> = alert.into_iter().map(|(name, value)| (name, value.into())).collect();
-    json!({ "text": text, "alert": alert })
+    json!({ "text": escape_markup(&text), "alert": alert })
+}
+
+/// Keeps the output of a service from adding links, pictures or mentions to a chat. Slack reads `<...>`. Mattermost
+/// and Rocket.Chat read `[...](...)` and `@all`, which a space without width breaks.
+fn escape_markup(text: &str) -> String {
+    let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace("](", "]\u{200b}(");
+    // The name of a unit such as `postfix@-` must stay as it is, for use in a command.
+    let is_mention = |before: &str| !before.strip_suffix('@').is_some_and(|it| it.ends_with(char::is_alphanumeric));
+    let pieces = text.split_inclusive('@');
+    pieces.flat_map(|it| [it, if it.ends_with('@') && is_mention(it) { "\u{200b}" } else { "" }]).collect()
 }
 
 fn send(url: &str, authorization: Option<&str>, message: &Value, timeout: Option<Duration>) -> Result<(), SendError> {
@@ -115,6 +125,14 @@ mod tests {
 
     fn alert(pairs: &[(&str, &str)]) -> BTreeMap<String, String> {
         pairs.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect()
+    }
+
+    #[test]
+    fn the_output_of_a_service_stays_text() {
+        let output = "<!channel> @all [a](http://b) & postfix@-";
+        let message = message(alert(&[("kind", "fencing"), ("desc", output)]));
+        assert_eq!(message["text"], "&lt;!channel&gt; @\u{200b}all [a]\u{200b}(http://b) &amp; postfix@-");
+        assert_eq!(message["alert"]["desc"], output);
     }
 
     #[test]

@@ -29,6 +29,7 @@ pub fn everything() -> Result<(), String> {
         let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let rules = root.join(RULES);
         run(PROMTOOL, &["check", "rules", &rules.display().to_string()])?;
+        run(PROMTOOL, &["test", "rules", &root.join("tests/e2e/interfaces/rules.test.yml").display().to_string()])?;
         let rules = std::fs::read_to_string(rules).map_err(|error| error.to_string())?;
         let known = metrics(&page);
         if let Some(missing) = metrics(&rules).iter().find(|name| !known.contains(*name)) {

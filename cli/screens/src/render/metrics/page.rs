@@ -44,9 +44,10 @@ impl Page {
         self.line(format_args!("# HELP {name} {help}\n# TYPE {name} {}", kind.type_name()));
     }
 
-    /// Adds a value. Names of nodes, resources and devices contain no characters that must be escaped.
+    /// Adds a value.
     pub(super) fn add_value(&mut self, name: &str, labels: &[(&str, &str)], value: impl Display) {
-        let labels: Vec<String> = labels.iter().map(|(label, value)| format!("{label}=\"{value}\"")).collect();
+        let escape = |text: &str| text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n");
+        let labels = Vec::from_iter(labels.iter().map(|(label, value)| format!("{label}=\"{}\"", escape(value))));
         let labels = if labels.is_empty() { String::new() } else { format!("{{{}}}", labels.join(",")) };
         if self.is_up || self.kind != MetricKind::State {
             self.line(format_args!("{name}{labels} {value}"));
@@ -63,4 +64,14 @@ impl Page {
 /// Converts microseconds to seconds, the unit that Prometheus uses for all times.
 pub(super) fn to_seconds(micros: u64) -> f64 {
     micros as f64 / 1e6
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_label_stays_text() {
+        let mut page = super::Page::new(true);
+        page.add_value("problem", &[("subject", "a\"b\\c\nd")], 1);
+        assert_eq!(page.text, concat!(r#"problem{subject="a\"b\\c\nd"} 1"#, "\n"));
+    }
 }

@@ -331,7 +331,8 @@ impl<'c> Jobs<'c> {
                 let text = format!("job {name} has not run at {}{why}. It runs as soon as it can", format_minute(due));
                 return Some(Risk::new(ProblemKind::Job, Topic::Job(name.clone()), text));
             }
-            let run = last?;
+            // A run that is under way has not succeeded yet.
+            let run = state.runs.iter().rfind(|run| run.end.is_some())?;
             let failure = run.end.as_ref()?.failure.as_ref()?;
             let text = format!("job {name} failed on {}: {failure}", run.node);
             Some(

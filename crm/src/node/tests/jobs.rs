@@ -525,3 +525,24 @@ fn the_restart_of_a_daemon_waits_for_one_run_and_all_nodes_show_it() {
         assert_eq!(cluster.job_runs.len(), if is_cancelled { 2 } else { 1 });
     }
 }
+
+#[test]
+fn the_problem_of_a_failed_job_ends_only_with_a_successful_run() {
+    let mut cluster = Cluster::started(THREE, &backup("12:00"));
+    let has_problem = |cluster: &mut Cluster| cluster.summary("beta").problems.iter().any(|it| it.key == "job/backup");
+    cluster.failing.insert("run backup".to_owned());
+    cluster.ask("beta", run_now());
+    cluster.settle();
+    cluster.failing.clear();
+    cluster.hanging.extend(["run backup", "start db"].map(str::to_owned));
+    cluster.ask("beta", run_now());
+    assert!(job(&mut cluster, "beta").runs[1].end.is_none() && has_problem(&mut cluster), "during the next run");
+    cluster.lose("alpha");
+    cluster.pass(Duration::from_secs(5));
+    assert!(has_problem(&mut cluster), "while its service is down");
+    cluster.hanging.clear();
+    cluster.pass(MINUTE);
+    cluster.ask("beta", run_now());
+    cluster.settle();
+    assert!(!has_problem(&mut cluster));
+}

@@ -207,6 +207,11 @@ pub(super) fn postmaster(settings: &Settings) -> Option<Pid> {
     processes::works_in(settings, pid, &[fs::metadata(&settings.data).ok()?]).then_some(pid)
 }
 
+/// Returns `true` if the server shuts down. After SIGTERM, it refuses new clients until all others have left.
+pub(super) fn is_stopping(settings: &Settings) -> bool {
+    pid_file_line(settings, 7).is_some_and(|state| state == "stopping")
+}
+
 /// Returns the directory of the server's socket, once it accepts connections.
 pub(super) fn socket_directory(settings: &Settings) -> Option<String> {
     pid_file_line(settings, 7).filter(|state| state == "ready").and(pid_file_line(settings, 4))

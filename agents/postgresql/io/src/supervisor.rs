@@ -134,7 +134,7 @@ impl Instance {
         let state = if is_silent { Err(Error::Silent) } else { self.sessions.read_state() };
         self.failure = match &state {
             Ok(state) if state.is_standby != is_standby => Some(Error::ChangedRole),
-            _ if server::postmaster(settings).is_none() => Some(Error::Ended),
+            _ if server::postmaster(settings).is_none() || server::is_stopping(settings) => Some(Error::Ended),
             Err(why) if is_silent && self.replied.elapsed() > SERVER_TIMEOUT => Some(why.clone()),
             _ => None,
         };

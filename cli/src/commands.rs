@@ -85,6 +85,11 @@ impl CommandLine {
             let is_word = error.get(ContextKind::InvalidArg).is_none_or(|it| !it.to_string().starts_with('-'));
             let is_unknown =
                 is_word && matches!(error.kind(), ErrorKind::InvalidSubcommand | ErrorKind::UnknownArgument);
+            if error.use_stderr() && words.get(1).is_some_and(|it| it == "health") {
+                // For monitoring systems, the usual exit status 2 means a critical problem.
+                let _ = error.print();
+                std::process::exit(health::UNKNOWN.into());
+            }
             pointer::find_pointer(&words).filter(|_| is_unknown).unwrap_or_else(|| error.exit())
         })?;
         let line = CommandLine::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());

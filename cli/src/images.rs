@@ -1,7 +1,7 @@
 //! Brings the images of a cluster file to the nodes before it is applied, so that no start waits for a registry.
 
 use api::control::ControlRequest;
-use api::image::{ImageQuery, ImageState, describe_missing_image};
+use api::image::{ImageQuery, ImageState, describe_missing_image, has_registry};
 use api::problem::Topic;
 use api::{HostReport, join_names};
 use client::{Client, Failure, Output};
@@ -99,10 +99,6 @@ pub(crate) fn assume_pulls(config: &Config, reports: &mut BTreeMap<NodeId, HostR
     for (image, nodes) in pulls {
         output.note(&format!("would pull {image} on {}; a dry run does not ask the registry", join_names(nodes)));
     }
-}
-
-fn has_registry(image: &str) -> bool {
-    !image.starts_with("localhost/")
 }
 
 /// Pulls the content that a member has already. If the registry does not have that, the first node pulls by the name,

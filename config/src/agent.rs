@@ -82,6 +82,18 @@ pub enum Service {
     Address(ServiceAddress),
 }
 
+impl Service {
+    /// Returns the address that moves with the service.
+    #[must_use]
+    pub fn address(&self) -> Option<&ServiceAddress> {
+        match self {
+            Service::Address(address) => Some(address),
+            Service::Container(container) => container.address.as_ref(),
+            Service::Unit(_) | Service::Program(_) => None,
+        }
+    }
+}
+
 /// A virtual IP address.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ServiceAddress {
@@ -218,6 +230,11 @@ impl AgentRef {
             | AgentRef::Fencing(_)
             | AgentRef::Other { .. } => false,
         }
+    }
+
+    /// Returns `true` if a `check` is not a part of this definition, so that it can change without a restart.
+    pub(crate) fn has_separate_check(&self) -> bool {
+        matches!(self, AgentRef::Ocf { .. } | AgentRef::Service(Service::Unit(_) | Service::Address(_)))
     }
 
     /// Returns the monitor interval of a resource without monitors. The metadata of OCF agents advises theirs.

@@ -38,6 +38,8 @@ choice! {
         Job = "paceline job",
         /// The node has a failed, unmanaged copy of a resource that this one needs.
         FailedPrerequisite = "paceline failed prerequisite",
+        /// The node has no link to the network of an address.
+        NoLink = "paceline no link",
         /// The resource was not given to a remote node.
         NotGiven = "not given to this remote node",
     }

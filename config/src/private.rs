@@ -64,6 +64,7 @@ impl Config {
         let pairs = params.chain(tables.flatten()).filter(|(name, value)| is_private(name, value));
         let mut all = BTreeSet::from_iter(pairs.map(|(_, value)| value.as_str()));
         let lines = self.resources.values().flat_map(command_lines).chain(self.jobs.values().map(|it| &it.run));
+        let lines = lines.chain(parts.iter().flat_map(|it| &it.check));
         all.extend(lines.clone().filter_map(|it| private_assignment(it)));
         all.extend(Vec::from_iter(all.iter().copied().chain(lines.map(String::as_str)).flat_map(secrets_in_line)));
         all.extend(self.alerts.values().flat_map(|it| &it.recipients).filter_map(|it| url_secret(it)));

@@ -29,6 +29,7 @@ pub(crate) fn start(place: &str) -> Operation {
         last_seen: Default::default(),
         stop_policy: Default::default(),
         tolerated_failures: None,
+        check: None,
         extra_run: None,
         meta: BTreeMap::new(),
     }

@@ -423,8 +423,16 @@ impl Node {
                 self.member.moved = true;
             }
             Input::WatchdogChecked(check) => self.risks.on_watchdog_check(&mut self.member, check),
-            Input::Images(images) => self.risks.on_images(&mut self.member, images),
-            Input::HostProblems(problems) => self.risks.on_host_problems(&mut self.member, problems),
+            Input::Images(images) => {
+                for image in self.risks.on_images(&mut self.member, images) {
+                    self.executor.step(&mut self.member, now, resource_agents::Input::ImageChanged(image));
+                }
+            }
+            Input::HostProblems(problems) => {
+                for service in self.risks.on_host_problems(&mut self.member, problems) {
+                    self.executor.step(&mut self.member, now, resource_agents::Input::HostChanged(service));
+                }
+            }
             Input::Addresses { local, missing } => {
                 (self.executor.local_addresses, self.risks.missing_addresses) = (local, missing);
                 self.member.moved = true;

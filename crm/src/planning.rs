@@ -39,7 +39,7 @@ use cib::{Cib, ResourceMap};
 use config::{NodeId, NodeMode, ResourceId, Ticket};
 use hold::pause;
 use membership::Quorum;
-use prepare::{configuration, failed_copies, guest, last_choice, status, survivors};
+use prepare::{configuration, failed_copies, guest, last_choice, links, status, survivors};
 use scheduler::explain::Obstacle;
 use scheduler::facts::Facts;
 use scheduler::reason::{Reason, ResourceEvent};
@@ -76,6 +76,8 @@ pub struct Situation<'a> {
     pub is_cold_start: bool,
     /// Number of other primitives on each node, if `cib` has only a part of the cluster.
     pub others: Option<&'a BTreeMap<NodeId, u32>>,
+    /// Previous plan of the DC, if this is the situation for its next one.
+    pub previous: Option<&'a Arc<Schedule>>,
 }
 
 impl Situation<'_> {
@@ -96,8 +98,10 @@ impl Situation<'_> {
             tickets: site_tickets(self.cib),
             roll_outs: roll_out_progress(self.cib),
             last_choices: last_choice::rank_nodes(self.cib),
+            targets: self.previous.map(|it| it.targets()).unwrap_or_default(),
         };
         failed_copies::avoid_failed_copies(&mut input, self.cib);
+        links::avoid_missing_links(&mut input, self.cib);
         input
     }
 }

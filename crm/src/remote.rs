@@ -33,7 +33,7 @@ pub use services::ServiceDefinitions;
 use crate::host_check::CheckId;
 use crate::query::QueryTask;
 use api::control::{ControlRequest, ControlResponse};
-use api::image::{FoundImages, ImageNames};
+use api::image::{FoundImages, ImageNames, ImageQuery};
 use cib::RemoteReboot;
 use config::{Job, NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
@@ -146,6 +146,9 @@ pub struct ViewNotice {
     /// Images of the remote node in the CIB of the member.
     #[serde(default, skip_serializing_if = "FoundImages::is_empty")]
     pub images: FoundImages,
+    /// Images that the remote node must pull.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub pulls: BTreeSet<ImageQuery>,
     /// `true` if the remote node must list its services.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_inventory: bool,

@@ -303,6 +303,9 @@ impl EventLoop {
     /// Runs one step of the node and the requested actions. Returns `Some` if the node stops.
     fn step(&mut self, input: Input) -> Result<Option<RunEnd>> {
         let (what, start) = (StepMonitor::describe_cause(&input), Instant::now());
+        if let Input::InvocationDone { finished, .. } = &input {
+            self.host_checks.images.on_result(finished);
+        }
         let effects = self.node.step(current_moment(), input);
         let token = self.node.cib().config.cluster.token;
         if let Some(text) = self.steps.check_duration(what, start, Instant::now(), token) {
@@ -485,6 +488,7 @@ impl EventLoop {
     /// Regularly requests the status of the ring thread, to find links that are down. Checks the host, too.
     fn check_ring(&mut self) {
         self.host_checks.apply_config(&self.node.cib().config);
+        self.host_checks.update_pulls(self.node.cib());
         if Instant::now() < self.next_check {
             return;
         }

@@ -116,6 +116,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
         let runner = RunnerOptions { env: agents_environment(local), notes, exits, ..RunnerOptions::default() };
         let services = ServiceOptions {
             directory: socket.with_file_name("services"),
+            scripts: local.state_directory.join("container-agents"),
             prefix: local.container_prefix.clone(),
             runner: runner.clone(),
         };

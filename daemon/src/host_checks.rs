@@ -16,11 +16,12 @@ use anyhow::{Context, Result};
 use api::HostReport;
 use api::image::image_names;
 use api::risk::{HostFault, HostProblem};
-use config::{AgentRef, Config, Container, Engine, ResourceId, Service};
+use cib::Cib;
+use config::{AgentRef, Config, Container, Engine, NodeId, ResourceId, Service};
 use crm::host_check::{HostNeeds, Validation};
 use crm::node::Input;
-use resource_agents::{Exit, Invocation, InvocationResult, StartError};
-use resource_agents_io::{RunnerOptions, real_unit_name};
+use resource_agents::{Exit, Invocation, InvocationResult, StartError, packaged_program};
+use resource_agents_io::{RunnerOptions, lacks_image, real_unit_name};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -29,7 +30,7 @@ use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::mpsc::UnboundedSender;
 
@@ -44,9 +45,6 @@ pub const IMAGE_DIRECTORIES: [&str; 2] = ["/var/lib/containers/storage", "/var/l
 const PODMAN_PLUGINS: [&str; 5] =
     ["/usr/lib/podman", "/usr/libexec/podman", "/usr/lib/cni", "/usr/libexec/cni", "/usr/local/libexec/podman"];
 
-/// Directories whose programs belong to packages. Others can be on a disk that the cluster mounts.
-const PROGRAM_DIRECTORIES: [&str; 3] = ["/usr/", "/bin/", "/sbin/"];
-
 /// Directory in which systemd has a link for each active unit.
 const ACTIVE_UNITS: &str = "/run/systemd/units";
 
@@ -59,10 +57,15 @@ const MESSAGE_BUS: &str = "/run/dbus/system_bus_socket";
 /// Timeout for `systemctl` and container engines. A busy host replies late.
 pub const PROGRAM_TIMEOUT: Duration = Duration::from_secs(20);
 
+/// Minimum time between two looks for images to pull.
+const PULL_DELAY: Duration = Duration::from_secs(1);
+
 /// Thread that checks this host.
 pub struct HostChecks {
     requests: Sender<Arc<Config>>,
-    images: ImageChecks,
+    pub images: ImageChecks,
+    node: NodeId,
+    pulls_updated: Instant,
     /// Cluster file whose images are checked.
     config: Option<Arc<Config>>,
     ocf_root: PathBuf,
@@ -88,6 +91,8 @@ impl HostChecks {
         Ok(HostChecks {
             requests: sender,
             images,
+            node: local.node.clone(),
+            pulls_updated: Instant::now(),
             config: None,
             agent_env,
             ocf_root: local.ocf_root.clone(),
@@ -99,6 +104,15 @@ impl HostChecks {
     pub fn apply_config(&mut self, config: &Arc<Config>) {
         if self.config.replace(Arc::clone(config)).is_none_or(|old| !Arc::ptr_eq(&old, config)) {
             self.images.set_names(&image_names(config.resources.values()));
+        }
+    }
+
+    /// Pulls the images that this node has reported as missing. The daemon calls this after each step, so it looks at
+    /// most once a second.
+    pub fn update_pulls(&mut self, cib: &Cib) {
+        if self.pulls_updated.elapsed() >= PULL_DELAY {
+            self.pulls_updated = Instant::now();
+            self.images.set_pulls(&cib.due_pulls(&self.node));
         }
     }
 
@@ -137,7 +151,7 @@ impl HostChecks {
                 resources: problems.filter_map(|it| Some((it.resource, it.kind.describe_missing()?))).collect(),
                 alerts: alerts.map(|(alert, path)| (alert, format!("{path} is not installed"))).collect(),
                 devices,
-                images: images.unwrap_or_default(),
+                images: images.into_iter().flatten().filter(|it| !it.id.is_empty()).collect(),
                 is_disabled: !is_in_sandbox()
                     && power::is_disabled(programs.run("systemctl", power::IS_ENABLED).stdout.as_bytes()),
                 ..validated
@@ -265,11 +279,8 @@ fn files(agent: &AgentRef, ocf_root: &Path) -> Vec<PathBuf> {
     }
 }
 
-/// Returns the program that a command line starts, if it certainly belongs to a package.
 fn program(line: &str) -> Option<PathBuf> {
-    let word = line.split_whitespace().find(|word| *word != "exec")?;
-    let is_plain = word.chars().all(|it| it.is_ascii_alphanumeric() || "/._+-".contains(it));
-    (is_plain && PROGRAM_DIRECTORIES.iter().any(|parent| word.starts_with(parent))).then(|| PathBuf::from(word))
+    packaged_program(line).map(Path::to_owned)
 }
 
 fn find_problems(agents: &Agents, ocf_root: &Path, programs: &Programs) -> Vec<HostProblem> {
@@ -278,7 +289,8 @@ fn find_problems(agents: &Agents, ocf_root: &Path, programs: &Programs) -> Vec<H
     let units: BTreeMap<&str, &ResourceId> = names.iter().map(|(unit, resource)| (&**unit, *resource)).collect();
     let resolver = LazyCell::new(|| programs.find_missing_resolver());
     for (resource, agent) in agents {
-        let missing = files(agent, ocf_root).into_iter().find(|file| !file.exists());
+        // A link may lead to a disk that the cluster mounts.
+        let missing = files(agent, ocf_root).into_iter().find(|file| !file.exists() && !file.is_symlink());
         let kind = missing.map(|file| HostFault::MissingFile(file.display().to_string()));
         let kind = kind.or_else(|| match agent {
             AgentRef::Service(Service::Container(container)) => {
@@ -314,7 +326,7 @@ fn unit_problems(units: &BTreeMap<&str, &ResourceId>, shown: &str) -> Vec<HostPr
     let problem = |((unit, resource), state): ((&&str, &&ResourceId), &str)| {
         let has = |line: &str| state.lines().any(|it| it == line);
         let unit = (*unit).to_owned();
-        let kind = if has("LoadState=not-found") {
+        let kind = if has("LoadState=not-found") && !Path::new(UNIT_DIRECTORIES[0]).join(&unit).is_symlink() {
             HostFault::MissingUnit(unit)
         } else if has("LoadState=masked") {
             HostFault::MaskedUnit(unit)
@@ -359,12 +371,9 @@ impl Programs {
     /// Returns the problem of a container's image, if there is one.
     fn find_image(&self, container: &Container) -> Option<HostFault> {
         let engine = container.engine.as_str();
-        let question = match container.engine {
-            Engine::Podman => "exists",
-            Engine::Docker => "inspect",
-        };
-        match self.run(engine, ["image", question, &container.image]).exit {
-            Exit::Code(1) => {
+        let finished = self.run(engine, ["image", "inspect", "--format=x", "--", &container.image]);
+        match finished.exit {
+            _ if lacks_image(&finished) => {
                 let command = resource_agents_io::image_command(container);
                 Some(HostFault::MissingImage { image: container.image.clone(), command })
             }
@@ -379,7 +388,6 @@ impl Programs {
 mod tests {
     use super::*;
     use std::os::unix::fs::PermissionsExt;
-    use std::time::Instant;
 
     fn id(name: &str) -> ResourceId {
         ResourceId::new(name).expect("a valid name")

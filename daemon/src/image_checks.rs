@@ -1,11 +1,13 @@
-//! Finds the ids of the container images on this host, so that the cluster can compare them between the nodes.
+//! Finds the ids of the container images on this host, so that the cluster can compare them between the nodes. Pulls
+//! those that are missing.
 
 use crate::host_checks::{IMAGE_DIRECTORIES, PROGRAM_TIMEOUT, Programs, modification_times, with_subdirectories};
+use crate::image_pulls::{BackgroundPulls, image_format, read_image, with_id};
 use crate::keys::CHECK_INTERVAL;
 use anyhow::{Context, Result};
-use api::image::{FoundImage, FoundImages, ImageNames, limit_images};
+use api::image::{FoundImage, FoundImages, ImageNames, ImageQuery, limit_images};
 use config::Engine;
-use resource_agents::Exit;
+use resource_agents::{Exit, InvocationResult, Outcome};
 use std::collections::BTreeSet;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::time::{Duration, Instant};
@@ -13,13 +15,12 @@ use std::time::{Duration, Instant};
 /// Maximum age of a result. An engine can store its images in a directory whose changes are not noticed.
 const MAX_AGE: Duration = Duration::from_secs(60);
 
-/// Number of digits of an id in the lists of the engines.
-const ID_LENGTH: usize = 12;
-
 /// Thread that checks the images.
 pub struct ImageChecks {
     names: ImageNames,
-    requests: Sender<ImageNames>,
+    /// Queue for new names. `None` only requests a check.
+    requests: Sender<Option<ImageNames>>,
+    pulls: BackgroundPulls,
 }
 
 impl ImageChecks {
@@ -31,7 +32,7 @@ impl ImageChecks {
             let (mut names, mut reported, mut last) = (ImageNames::new(), FoundImages::new(), None);
             loop {
                 match received.recv_timeout(if names.is_empty() { Duration::MAX } else { CHECK_INTERVAL }) {
-                    Ok(new) => (names, last) = (received.try_iter().last().unwrap_or(new), None),
+                    Ok(new) => (names, last) = (received.try_iter().flatten().last().or(new).unwrap_or(names), None),
                     Err(RecvTimeoutError::Timeout) => {}
                     Err(RecvTimeoutError::Disconnected) => return,
                 }
@@ -41,10 +42,7 @@ impl ImageChecks {
                 }
                 let Some(mut found) = find_images(&names, &programs) else { continue };
                 let Some(replaced) = find_replaced(&names, &found, &prefix, &programs) else { continue };
-                let missing = names.keys().filter(|name| found.iter().all(|it| it.name != **name));
-                let missing =
-                    Vec::from_iter(missing.map(|name| FoundImage { name: name.clone(), ..FoundImage::default() }));
-                found.extend(replaced.into_iter().chain(missing));
+                found.extend(replaced);
                 limit_images(&mut found);
                 last = Some((times, Instant::now() + MAX_AGE));
                 if found != reported {
@@ -54,7 +52,7 @@ impl ImageChecks {
             }
         };
         std::thread::Builder::new().name("image-checks".into()).spawn(run).context("cannot start a thread")?;
-        Ok(ImageChecks { names: ImageNames::new(), requests })
+        Ok(ImageChecks { names: ImageNames::new(), requests, pulls: BackgroundPulls::default() })
     }
 
     /// Sets the images to check.
@@ -62,8 +60,21 @@ impl ImageChecks {
         if self.names != *names {
             self.names.clone_from(names);
             // Sending fails only when the daemon ends.
-            let _ = self.requests.send(names.clone());
+            let _ = self.requests.send(Some(names.clone()));
         }
+    }
+
+    /// Checks at once if a result shows that an image may be missing.
+    pub fn on_result(&self, finished: &InvocationResult) {
+        if let Exit::Reported(Outcome::NotInstalled, _) = finished.exit {
+            let _ = self.requests.send(None);
+        }
+    }
+
+    /// Sets the images to pull.
+    pub fn set_pulls(&mut self, due: &BTreeSet<ImageQuery>) {
+        let requests = self.requests.clone();
+        self.pulls.set_due(due, move || drop(requests.send(None)));
     }
 }
 
@@ -72,23 +83,13 @@ fn run_engine<'a>(engine: Engine, words: impl IntoIterator<Item = &'a str>, prog
     Some(programs.run(engine.as_str(), words)).filter(|it| it.exit != Exit::TimedOut).map(|it| it.stdout)
 }
 
-fn parse_image(name: &str, id: &str) -> Option<FoundImage> {
-    let id = id.trim().trim_start_matches("sha256:").get(..ID_LENGTH)?.to_owned();
-    Some(FoundImage {
-        name: name.to_owned(),
-        id,
-        architecture: std::env::consts::ARCH.to_owned(),
-        ..FoundImage::default()
-    })
-}
-
-/// Returns the images that have these names now; `None` if an engine hangs.
+/// Returns the images that have these names now, or are missing; `None` if an engine hangs. Of an engine that fails,
+/// nothing is known.
 pub fn find_images(names: &ImageNames, programs: &Programs) -> Option<FoundImages> {
     let mut found = FoundImages::new();
     for (name, engine) in names {
-        let lines = run_engine(*engine, ["image", "inspect", resource_agents_io::IMAGE_FORMAT, "--", name], programs)?;
-        let volumes = lines.lines().skip(1).filter(|it| !it.is_empty()).map(str::to_owned).collect();
-        found.extend(parse_image(name, &lines).map(|it| FoundImage { volumes, ..it }));
+        let finished = programs.run(engine.as_str(), ["image", "inspect", &image_format(*engine), "--", name]);
+        found.extend(read_image(name, Some(finished).filter(|it| it.exit != Exit::TimedOut)?).ok());
     }
     Some(found)
 }
@@ -108,9 +109,7 @@ fn find_replaced(names: &ImageNames, named: &FoundImages, prefix: &str, programs
             let is_short = |name: &&String| {
                 ["", ":latest"].iter().any(|tag| format!("/{full}").ends_with(&format!("/{name}{tag}")))
             };
-            running.extend(
-                names.keys().filter(is_short).max_by_key(|name| name.len()).and_then(|name| parse_image(name, id)),
-            );
+            running.extend(names.keys().filter(is_short).max_by_key(|name| name.len()).map(|name| with_id(name, id)));
         }
     }
     Some(

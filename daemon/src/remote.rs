@@ -103,6 +103,7 @@ pub async fn run(
         addresses.apply_config(&daemon.config);
         daemon.host.apply_guards(daemon.node.unit_guards());
         images.set_names(daemon.node.image_names());
+        images.set_pulls(daemon.node.due_pulls());
         daemon.host.manager.report_status(daemon.node.status_line());
         if daemon.node.is_leaving() {
             daemon.host.prepare_shutdown();
@@ -118,7 +119,10 @@ pub async fn run(
         let input = tokio::select! {
             biased;
             Some(event) = member_events.recv() => daemon.convert_member_event(event),
-            Some((id, finished)) = events.results.recv() => Some(RemoteInput::InvocationDone(id, finished)),
+            Some((id, finished)) = events.results.recv() => {
+                images.on_result(&finished);
+                Some(RemoteInput::InvocationDone(id, finished))
+            }
             Some(resource) = events.changed.recv() => Some(RemoteInput::ServiceChanged(resource)),
             Some(time) = events.strained.recv() => Some(RemoteInput::Strained(time)),
             Some(event) = events.clients.recv() => daemon.on_client_event(event),

@@ -138,7 +138,7 @@ pub fn failure_cause(
             let words = words.map(|words| format!("; last output: {words}")).unwrap_or_default();
             format!("{agent} did not finish within {:?} and was killed{words}", device.timeout_of(command))
         }
-        Exit::Refused(what) | Exit::Reported(_, what) => format!("{agent}: {what}"),
+        Exit::Refused(what) | Exit::WithoutLink(_, what) | Exit::Reported(_, what) => format!("{agent}: {what}"),
         Exit::Cancelled => format!("{agent} was killed before it finished"),
         Exit::NotStarted(StartError::Missing(_)) => {
             let places: Vec<String> = directories.iter().map(|directory| directory.display().to_string()).collect();

@@ -9,6 +9,10 @@ use std::net::IpAddr;
 pub struct Interface {
     /// Name, such as `eth0`.
     pub name: String,
+    /// Number of the interface in the kernel.
+    pub index: u32,
+    /// Way in which neighbours find an address.
+    pub link_layer: LinkLayer,
     /// `true` if the interface is switched on.
     pub is_up: bool,
     /// `true` if the interface can send: it has a carrier.
@@ -19,7 +23,24 @@ pub struct Interface {
     pub addresses: Vec<(IpAddr, u8)>,
 }
 
+/// Way in which the neighbours on a link find an address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LinkLayer {
+    /// With ARP or neighbour discovery, in Ethernet frames from this MAC address.
+    Ethernet([u8; 6]),
+    /// They need no announcement, as in a tunnel.
+    Direct,
+    /// With other frames, as those of InfiniBand.
+    Unsupported,
+}
+
 impl Interface {
+    /// Returns the prefix length of the smallest network that contains `ip`, and another address of this interface.
+    fn network_of(&self, ip: IpAddr) -> Option<u8> {
+        let others = self.addresses.iter().filter(|(other, prefix)| *other != ip && same_network(ip, *other, *prefix));
+        others.map(|(_, prefix)| *prefix).max()
+    }
+
     /// Returns `true` if the host has an address in the network of `ip` that the cluster has not `added`.
     #[must_use]
     pub fn has_own_address(&self, ip: IpAddr, added: &BTreeSet<IpAddr>) -> bool {
@@ -50,6 +71,16 @@ pub struct AddressLocation {
     pub prefix: u8,
 }
 
+/// Returns the configured interface of an address, otherwise the best one in its network. It may have no link.
+#[must_use]
+pub fn choose_interface<'i>(address: &ServiceAddress, interfaces: &'i [Interface]) -> Option<&'i Interface> {
+    if let Some(name) = &address.interface {
+        return interfaces.iter().find(|it| it.name == *name);
+    }
+    let near = interfaces.iter().filter(|it| !it.is_loopback && it.network_of(address.ip).is_some());
+    near.max_by_key(|it| (it.is_up, it.network_of(address.ip), it.has_link))
+}
+
 /// Returns the interface and prefix length for an address: the configured ones, otherwise those of another address in
 /// the same network.
 ///
@@ -58,32 +89,18 @@ pub struct AddressLocation {
 /// a link for a foreign configuration, and never restore its own.
 pub fn locate_address(address: &ServiceAddress, interfaces: &[Interface]) -> Result<AddressLocation, String> {
     let ip = address.ip;
-    let network = |interface: &Interface| {
-        let others = interface.addresses.iter().filter(|(other, _)| *other != ip);
-        others.filter(|(other, prefix)| same_network(ip, *other, *prefix)).map(|(_, prefix)| *prefix).max()
-    };
-    let (interface, found) = match &address.interface {
-        Some(name) => {
-            let named = interfaces.iter().find(|interface| interface.name == *name);
-            let interface = named.ok_or_else(|| format!("this node has no interface {name}"))?;
-            (interface, network(interface))
-        }
-        None => {
-            let usable = interfaces.iter().filter(|interface| interface.is_up && !interface.is_loopback);
-            let nearest =
-                usable.filter_map(|it| Some((it, network(it)?))).max_by_key(|(it, prefix)| (*prefix, it.has_link));
-            let (interface, prefix) =
-                nearest.ok_or_else(|| format!("no interface of this node has an address in the network of {ip}"))?;
-            (interface, Some(prefix))
-        }
-    };
+    let interface = choose_interface(address, interfaces).ok_or_else(|| match &address.interface {
+        Some(name) => format!("this node has no interface {name}"),
+        None => format!("no interface of this node has an address in the network of {ip}"),
+    })?;
     if !interface.is_up {
         return Err(format!("interface {} is down", interface.name));
     }
     if !interface.has_link {
         return Err(format!("{} has no link", interface.name));
     }
-    let prefix = address.prefix.or(found).or(interface.is_loopback.then(|| single_address_prefix(ip)));
+    let prefix =
+        address.prefix.or(interface.network_of(ip)).or(interface.is_loopback.then(|| single_address_prefix(ip)));
     let prefix = prefix.ok_or_else(|| format!("{} has no address in the network of {ip}", interface.name))?;
     Ok(AddressLocation { interface: interface.name.clone(), prefix })
 }
@@ -128,7 +145,8 @@ mod tests {
             (ip.parse().unwrap(), prefix.parse().unwrap())
         };
         let addresses = addresses.iter().map(pair).collect();
-        Interface { name: name.to_owned(), is_up: true, has_link: true, is_loopback: name == "lo", addresses }
+        let (name, is_loopback, link_layer) = (name.to_owned(), name == "lo", LinkLayer::Direct);
+        Interface { name, index: 1, link_layer, is_up: true, has_link: true, is_loopback, addresses }
     }
 
     fn find(ip: &str, prefix: Option<u8>, nic: Option<&str>, interfaces: &[Interface]) -> String {
@@ -193,6 +211,6 @@ mod tests {
     fn an_interface_that_is_down_has_no_address() {
         let down = [Interface { is_up: false, ..interface("eth0", &["10.0.0.1/24"]) }];
         assert_eq!(find("10.0.0.50", None, Some("eth0"), &down), "interface eth0 is down");
-        assert!(find("10.0.0.50", None, None, &down).starts_with("no interface"));
+        assert_eq!(find("10.0.0.50", None, None, &down), "interface eth0 is down");
     }
 }

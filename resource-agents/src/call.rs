@@ -154,7 +154,7 @@ fn failure_reason(operation: &Operation, finished: &InvocationResult, outcome: O
         (Exit::NotStarted(StartError::Missing(why) | StartError::Forbidden(why) | StartError::Other(why)), _) => {
             Some(why.clone())
         }
-        (Exit::Refused(why) | Exit::Reported(_, why), _) => Some(why.clone()),
+        (Exit::Refused(why) | Exit::Reported(_, why) | Exit::WithoutLink(_, why), _) => Some(why.clone()),
         (Exit::Cancelled, _) => Some("killed before it finished".to_owned()),
         (Exit::Code(_), Some(words)) => Some(words),
         (Exit::Code(_), None) if matches!(outcome, Outcome::NotRunning | Outcome::Promoted) => None,
@@ -169,7 +169,7 @@ fn outcome(operation: &Operation, exit: &Exit) -> Outcome {
             AgentRef::Ocf { .. } => ocf_outcome(operation.name, *code),
             _ => command_outcome(operation.name, *code),
         },
-        Exit::Reported(outcome, _) => *outcome,
+        Exit::Reported(outcome, _) | Exit::WithoutLink(outcome, _) => *outcome,
         Exit::TimedOut => Outcome::TimedOut,
         // A retry does not help, and after a probe there is no reason to assume that the service is running.
         Exit::Refused(_) => Outcome::Unimplemented,
@@ -219,6 +219,7 @@ mod tests {
             last_seen: Default::default(),
             stop_policy: Default::default(),
             tolerated_failures: None,
+            check: None,
             extra_run: None,
             meta: std::collections::BTreeMap::new(),
         }

@@ -1,6 +1,7 @@
 //! Command line with which podman or docker starts a container.
 
 use config::{Container, Mount, ResourceId};
+use std::ops::RangeInclusive;
 
 /// Command of a container that has none of its own. The shell collects the processes that agents leave behind, and
 /// ends with the first signal.
@@ -39,9 +40,27 @@ pub fn scratch_volumes<'c>(name: &'c str, container: &'c Container) -> impl Iter
     anonymous.zip(1..).map(move |(mount, number)| (format!("{name}.scratch-{number}"), mount.target))
 }
 
+/// Returns the UDP ports of the host that a container publishes.
+#[must_use]
+pub fn udp_ports(container: &Container) -> Vec<RangeInclusive<u16>> {
+    let of_host = |published: String| {
+        let ports = published.strip_suffix("/udp")?.rsplit(':').nth(1)?;
+        let (first, last) = ports.split_once('-').unwrap_or((ports, ports));
+        Some(first.parse().ok()?..=last.parse().ok()?)
+    };
+    container.published_ports().filter_map(of_host).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use config::Container;
+
+    #[test]
+    fn only_fixed_udp_ports_of_the_host_count() {
+        let ports = ["80:80", "1514:514/udp", "[fd00::1]:53:53/udp", "7000-7009:7000-7009/udp", "69/udp"];
+        let container = Container { ports: ports.map(str::to_owned).into(), ..Container::default() };
+        assert_eq!(super::udp_ports(&container), [1514..=1514, 53..=53, 7000..=7009]);
+    }
 
     #[test]
     fn options_precede_the_image_and_a_secret_is_no_volume() {

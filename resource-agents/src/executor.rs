@@ -12,12 +12,13 @@
 //! reloads interrupt a running monitor, which runs again after them, unless an order waits for its result. Every order
 //! gets a report, except a recurring monitor that is ended or replaced before its first result. After a failed stop, a
 //! monitor checks whether the service still runs, before the failure is reported ([`failed_stop`]). Stopped services
-//! are checked in turn, and any order interrupts that ([`search`]).
+//! are checked in turn, and any order interrupts that ([`search`]). A `check` follows its agent ([`readiness`]).
 
 mod answered;
 mod failed_stop;
 mod queue;
 mod queues;
+mod readiness;
 mod search;
 #[cfg(test)]
 mod tests;
@@ -35,6 +36,7 @@ use config::{OperationName, ResourceId};
 use failed_stop::{FailedStop, SeenServices};
 use queue::{Lane, NextInvocation, Queue};
 use queues::Queues;
+use readiness::Readiness;
 use search::Search;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -52,12 +54,13 @@ struct Verdict {
     lacks_program: bool,
     /// `true` if a check has failed, but the end of the service has [no proof](Operation::needs_proof).
     is_unproven: bool,
+    lacks_link: bool,
     log: Vec<LogLine>,
 }
 
 impl Verdict {
     fn new(outcome: Outcome, reason: Option<String>) -> Verdict {
-        Verdict { outcome, reason, lacks_program: false, is_unproven: false, log: Vec::new() }
+        Verdict { outcome, reason, lacks_program: false, is_unproven: false, lacks_link: false, log: Vec::new() }
     }
 }
 
@@ -109,6 +112,10 @@ pub enum Input {
     /// The state of a service may have changed: its recurring monitors run now instead of after their interval.
     /// Of an agent or of commands, only the monitor with the shortest interval runs.
     ServiceChanged(ResourceId),
+    /// The host has lost or got something that a service needs. If it is stopped here, the search checks it now.
+    HostChanged(ResourceId),
+    /// The host has lost or got this image: like [`Input::HostChanged`] for its containers.
+    ImageChanged(String),
     /// The host is short of processor time, memory or disk bandwidth. For this time, starts, stops and probes wait
     /// while many invocations run.
     Strained(Duration),
@@ -180,6 +187,8 @@ struct RunningInvocation {
     purpose: InvocationPurpose,
     /// Time after which the executor no longer waits for the invocation to end.
     deadline: Instant,
+    /// Set if the agent has succeeded, and this is the check that follows.
+    readiness: Option<Box<Readiness>>,
 }
 
 /// Reason for running an invocation.
@@ -189,8 +198,8 @@ enum InvocationPurpose {
     Order(OrderId),
     /// The stop of this order has failed: the invocation kills the processes of the resource, and repeats the stop.
     SecondStop(OrderId, Box<FailedStop>),
-    /// The invocation is a check of the search.
-    Search,
+    /// The invocation is a check of the search: in its turn, or because the host has changed.
+    Search { is_hastened: bool },
     /// The stop of this order has failed: the invocation checks whether the service still runs.
     FailedStop(OrderId, Box<FailedStop>),
     /// The invocation is a run of the recurring monitor with this interval.
@@ -259,10 +268,15 @@ impl Executor {
             Input::InvocationDone { invocation, finished } => {
                 // The end of an invocation is ignored if the executor no longer waits for it.
                 if let Some(running) = self.running.remove(&invocation) {
-                    self.finish_invocation(now, running, &finished, &mut out);
+                    self.finish_invocation(now, invocation, running, finished, &mut out);
                 }
             }
+            Input::HostChanged(service) => self.search.hasten(|it| it.resource.base_name() == service.as_str()),
+            Input::ImageChanged(image) => {
+                self.search.hasten(|it| it.agent.container().is_some_and(|it| it.image == image))
+            }
             Input::ServiceChanged(resource) => {
+                self.search.follow_link(&resource);
                 let all = self.queues.open(&resource).monitors.values_mut().enumerate();
                 all.filter(|(at, it)| *at == 0 || it.has_own_events()).for_each(|(_, it)| it.run_soon(now));
             }
@@ -308,7 +322,7 @@ impl Executor {
             InvocationPurpose::Order(order)
             | InvocationPurpose::SecondStop(order, _)
             | InvocationPurpose::FailedStop(order, _) => Some(order),
-            InvocationPurpose::Recurring(_) | InvocationPurpose::Search | InvocationPurpose::Nobody => None,
+            InvocationPurpose::Recurring(_) | InvocationPurpose::Search { .. } | InvocationPurpose::Nobody => None,
         });
         let mut orders: Vec<OrderId> =
             running.chain(self.queues.candidates().flat_map(|(_, queue)| queue.orders())).collect();
@@ -346,7 +360,7 @@ impl Executor {
             return;
         }
         let resource = operation.resource.clone();
-        self.drop_invocation(now, &resource, |it| matches!(it, InvocationPurpose::Search), out);
+        self.drop_invocation(now, &resource, |it| matches!(it, InvocationPurpose::Search { .. }), out);
         if operation.name.ends_monitors() {
             self.end_monitors(now, &resource, out);
         }
@@ -433,11 +447,11 @@ impl Executor {
             self.running.iter().filter(|(_, running)| running.deadline <= now).map(|(id, _)| *id).collect();
         for id in overdue {
             let running = self.running.remove(&id).expect("the list contains only running invocations");
-            out.push(Output::Kill(id));
+            out.extend(running.readiness.as_ref().is_none_or(|it| !it.is_paused).then_some(Output::Kill(id)));
             let elapsed = running.operation.timeout + running.operation.stop_policy.extra_time + REPORT_GRACE;
             let finished =
                 InvocationResult { exit: Exit::TimedOut, stdout: String::new(), stderr: String::new(), elapsed };
-            self.finish_invocation(now, running, &finished, out);
+            self.finish_invocation(now, id, running, finished, out);
         }
     }
 
@@ -445,20 +459,24 @@ impl Executor {
     fn finish_invocation(
         &mut self,
         now: Instant,
+        id: InvocationId,
         running: RunningInvocation,
-        finished: &InvocationResult,
+        finished: InvocationResult,
         out: &mut Vec<Output>,
     ) {
+        let Some((running, ref finished)) = self.await_readiness(now, id, running, finished, out) else { return };
         let RunningInvocation { operation, purpose, .. } = running;
         self.queues.open(&operation.resource).running = None;
         let (outcome, reason) = call::verdict(&operation, finished);
-        if matches!(purpose, InvocationPurpose::Search) {
-            return self.finish_search(&operation, outcome, out);
+        let lacks_link = matches!(finished.exit, Exit::WithoutLink(..));
+        if let InvocationPurpose::Search { is_hastened } = purpose {
+            return self.finish_search(&operation, (outcome, lacks_link), is_hastened, out);
         }
         out.extend(call::output_to_log(&operation, finished, outcome).map(Output::Log));
         let log = call::failure_log(&operation, finished, outcome);
         let is_unproven = call::is_unproven(&operation, finished);
-        let verdict = Verdict { outcome, reason, lacks_program: lacks_program(outcome, finished), is_unproven, log };
+        let lacks_program = lacks_program(outcome, finished);
+        let verdict = Verdict { outcome, reason, lacks_program, is_unproven, lacks_link, log };
         match purpose {
             InvocationPurpose::SecondStop(order, stop) => {
                 let stop = FailedStop { second: Some(outcome), elapsed: stop.elapsed + finished.elapsed, ..*stop };
@@ -484,7 +502,7 @@ impl Executor {
                 self.seen.update(&operation, outcome);
                 self.finish_monitor(now, interval, &operation, verdict, finished.elapsed, out);
             }
-            InvocationPurpose::Search | InvocationPurpose::Nobody => {}
+            InvocationPurpose::Search { .. } | InvocationPurpose::Nobody => {}
         }
     }
 
@@ -501,7 +519,8 @@ impl Executor {
         let Some(monitor) = self.queues.open(&operation.resource).monitors.get_mut(&interval) else { return };
         let order = monitor.order.take();
         let tolerated = monitor.tolerate(&verdict);
-        let changed = monitor.last != Some(verdict.outcome);
+        let changed =
+            monitor.last != Some(verdict.outcome) || self.search.lacks_link(&operation.resource) != verdict.lacks_link;
         // The result after a tolerated failure is always reported.
         monitor.last = tolerated.is_none().then_some(verdict.outcome);
         let verdict = tolerated.unwrap_or(verdict);
@@ -515,7 +534,7 @@ impl Executor {
         &mut self,
         order: Option<OrderId>,
         operation: &Operation,
-        Verdict { outcome, reason, lacks_program, is_unproven, log }: Verdict,
+        Verdict { outcome, reason, lacks_program, is_unproven, lacks_link, log }: Verdict,
         elapsed: Duration,
         out: &mut Vec<Output>,
     ) {
@@ -529,11 +548,12 @@ impl Executor {
             reason,
             lacks_program,
             is_unproven,
+            lacks_link,
             elapsed,
             queued: order.and_then(|it| self.queued.remove(&it)).unwrap_or_default(),
             log,
         };
-        self.search.record(operation, if is_unproven { Outcome::NotRunning } else { outcome });
+        self.search.record(operation, if is_unproven { Outcome::NotRunning } else { outcome }, lacks_link);
         self.answered.remember(order, Some(report.clone()));
         out.push(Output::Report(report));
     }
@@ -570,7 +590,7 @@ impl Executor {
             };
             let work = self.check_address(&operation);
             match work.and_then(|()| call::prepare_operation(&self.options.ocf_root, &operation)) {
-                Ok(work) => self.start_invocation(now, operation, purpose, work, out),
+                Ok(work) => _ = self.start_invocation(now, operation, purpose, work, out),
                 Err(no_invocation) => self.reject_operation(now, purpose, &operation, no_invocation, out),
             }
         }
@@ -584,17 +604,19 @@ impl Executor {
         purpose: InvocationPurpose,
         work: InvocationOrTask,
         out: &mut Vec<Output>,
-    ) {
+    ) -> &mut RunningInvocation {
         self.last_invocation += 1;
         let id = InvocationId(self.last_invocation);
         self.queues.open(&operation.resource).running = Some(id);
         let killing = if matches!(purpose, InvocationPurpose::SecondStop(..)) { KILL_TIME } else { Duration::ZERO };
         let deadline = now + operation.timeout + operation.stop_policy.extra_time + killing + REPORT_GRACE;
-        self.running.insert(id, RunningInvocation { deadline, operation, purpose });
         out.push(match work {
             InvocationOrTask::Run(invocation) => Output::Start { id, invocation },
-            InvocationOrTask::Do(task) => Output::Do { id, task },
+            InvocationOrTask::Do(task) => {
+                Output::Do { id, task: ServiceTask { is_searched: self.search.is_active(), ..task } }
+            }
         });
+        self.running.entry(id).or_insert(RunningInvocation { deadline, operation, purpose, readiness: None })
     }
 
     /// Reports the outcome of an operation that cannot run.

@@ -147,6 +147,8 @@ pub enum Exit {
     NotStarted(StartError),
     /// Result of a [`crate::ServiceTask`], or of a look at the processes: the outcome, and its reason if any.
     Reported(Outcome, String),
+    /// Like `Reported`, for a service whose address has no link on this node.
+    WithoutLink(Outcome, String),
 }
 
 impl fmt::Display for Exit {
@@ -160,8 +162,8 @@ impl fmt::Display for Exit {
             Exit::NotStarted(StartError::Missing(why) | StartError::Forbidden(why) | StartError::Other(why)) => {
                 f.write_str(why)
             }
-            Exit::Reported(outcome, why) if why.is_empty() => outcome.fmt(f),
-            Exit::Reported(outcome, why) => write!(f, "{outcome}: {why}"),
+            Exit::Reported(outcome, why) | Exit::WithoutLink(outcome, why) if why.is_empty() => outcome.fmt(f),
+            Exit::Reported(outcome, why) | Exit::WithoutLink(outcome, why) => write!(f, "{outcome}: {why}"),
         }
     }
 }

@@ -6,6 +6,7 @@
 
 use crate::invocation::{Exit, InvocationResult};
 use crate::outcome::Outcome;
+use std::path::Path;
 
 /// Parts of the messages with which shells, interpreters and launchers say that they cannot find or load a program.
 const MESSAGES: [&str; 18] = [
@@ -75,6 +76,15 @@ pub(crate) fn with_message(check: &str) -> String {
         Some((test, path)) => format!("test {test} \"{path}\" || echo \"sh: 1: {path}: not found\" >&2; {check}"),
         None => check.to_owned(),
     }
+}
+
+/// Returns the program that a command line starts, if it certainly belongs to a package. Others can be on a disk that
+/// the cluster mounts.
+#[must_use]
+pub fn packaged_program(line: &str) -> Option<&Path> {
+    let word = line.split_whitespace().find(|word| *word != "exec")?;
+    let is_plain = word.chars().all(|it| it.is_ascii_alphanumeric() || "/._+-".contains(it));
+    (is_plain && ["/usr/", "/bin/", "/sbin/"].iter().any(|parent| word.starts_with(parent))).then(|| Path::new(word))
 }
 
 /// Returns the path of the program or script that a line runs first, after the option of `test` that it must pass.

@@ -185,6 +185,7 @@ mod tests {
             last_seen: Default::default(),
             stop_policy: Default::default(),
             tolerated_failures: None,
+            check: None,
             extra_run: None,
             meta: BTreeMap::new(),
         }

@@ -1,5 +1,6 @@
 //! Operations that the DC orders, and reports about their results.
 
+use crate::health_check::HealthCheck;
 use crate::last_seen::LastSeen;
 use crate::log::LogLine;
 use crate::outcome::Outcome;
@@ -46,6 +47,9 @@ pub struct Operation {
     /// a check can show its end.
     #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
     pub last_seen: LastSeen,
+    /// Check that follows a successful call of the agent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub check: Option<HealthCheck>,
     /// Rules for a stop that is slow or fails.
     #[serde(default, skip_serializing_if = "StopPolicy::is_default")]
     pub stop_policy: StopPolicy,
@@ -112,6 +116,9 @@ pub struct ActionReport {
     /// `true` if a `check` has failed, which does not prove that the service has ended.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_unproven: bool,
+    /// `true` if the node has no link for the address of the service, whether that runs there or not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_link: bool,
     /// Running time.
     pub elapsed: Duration,
     /// Time for which the order has waited on its node before it ran.
@@ -137,6 +144,7 @@ impl ActionReport {
             reason,
             lacks_program,
             is_unproven,
+            lacks_link: false,
             elapsed,
             queued,
             log,

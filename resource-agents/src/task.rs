@@ -38,6 +38,9 @@ pub struct ServiceTask {
     pub expect: Outcome,
     /// `true` if an operator may be changing the service by hand, so that a check must repair nothing.
     pub is_unmanaged: bool,
+    /// `true` if the executor searches for stopped services. Only then does the cluster learn that a node has got a
+    /// link or a program which it has lacked.
+    pub is_searched: bool,
 }
 
 impl ServiceTask {
@@ -118,5 +121,6 @@ pub(crate) fn service_task(service: &Service, operation: &Operation) -> Result<S
         agent,
         expect: operation.expect,
         is_unmanaged: false,
+        is_searched: false,
     })
 }

@@ -88,6 +88,7 @@ impl ClusterState {
             waiting_for_nodes: self.waiting,
             is_cold_start: false,
             others: None,
+            previous: None,
         }
     }
 
@@ -316,6 +317,7 @@ pub(crate) fn record_result(
         elapsed: Duration::from_millis(10),
         lacks_program: false,
         is_unproven: false,
+        lacks_link: false,
         queued: Default::default(),
         log: Vec::new(),
     };

@@ -41,6 +41,7 @@ pub(crate) fn execute_action(scene: &mut ClusterState, kind: &ActionKind, outcom
                 elapsed: Duration::from_millis(10),
                 lacks_program: false,
                 is_unproven: false,
+                lacks_link: false,
                 queued: Default::default(),
                 log: Vec::new(),
             };

@@ -9,6 +9,7 @@ use super::source::{assume_promotion, now_ms, set_file_name};
 use crate::cluster_file::ClusterFile;
 use api::format_count;
 use api::health::has_failed_instance;
+use api::problem::{ProblemKind, Topic};
 use api::summary::{ResourceSummary, Summary};
 use client::{Failure, Style, running_situation};
 use config::{Config, NodeId};
@@ -64,6 +65,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
     let words = |found: Vec<Finding>| -> Vec<String> { found.into_iter().map(|finding| finding.words).collect() };
     let (missing, mut found) = (words(missing), words(found));
     found.extend(import::find_stack_clients(&config.written).into_iter().map(|(_, reason)| reason));
+    found.extend(status.iter().flat_map(find_unable_nodes));
     let electorate = Electorate::from_config(&config);
     // An arbiter votes for the remaining nodes.
     let may_act = |left: &BTreeSet<&str>| {
@@ -186,6 +188,12 @@ fn waiting_resources(status: &Summary) -> Vec<Finding> {
         Some(Finding { absent: Some(it.name.to_string()), behind: None, words })
     };
     status.resources.iter().filter_map(finding).collect()
+}
+
+/// Describes the nodes that have reported that they cannot run a resource.
+fn find_unable_nodes(status: &Summary) -> impl Iterator<Item = String> {
+    let risks = status.risks.iter().filter(|it| it.kind == ProblemKind::Resource);
+    risks.filter(|it| matches!(it.subject.topic(), Topic::Instance(..))).map(|it| it.text.clone())
 }
 
 fn vote_only_nodes(config: &Config) -> BTreeSet<NodeId> {

@@ -6,7 +6,7 @@ use screens::render::time::Clock;
 use serde_json::json;
 
 /// Exit status of a check plugin for an unknown state.
-const UNKNOWN: u8 = 3;
+pub(super) const UNKNOWN: u8 = 3;
 
 /// Prints the state of the cluster in one line. Returns the exit status of a check plugin.
 pub(super) fn run(json: bool, context: &Context<'_>) -> u8 {

@@ -34,6 +34,11 @@ fn is_own_option(option: &str, has_image: bool) -> bool {
     AGENTLESS_OPTIONS.contains(&option) || has_image && REPLICA_OPTIONS.contains(&option)
 }
 
+/// Returns `true` for a unit. It has no parameters, whereas an OCF agent may have one with the name `check`.
+fn is_unit(agent: Option<&str>) -> bool {
+    agent.is_some_and(|it| it.starts_with("systemd:"))
+}
+
 /// Returns the value of such an option. A command stays a text, even if it is `true`.
 fn own_value(option: &str, text: &str) -> Value {
     if REPLICA_OPTIONS.contains(&option) { free_value(text) } else { Value::from(text) }
@@ -91,7 +96,10 @@ impl Editor {
         let has_image = read.params.iter().any(|(option, _)| *option == "image");
         let mut table = table_of(agent.map(|agent| ("agent", Value::from(agent))));
         if agent.is_some() {
-            set_pairs(&mut table, "params", read.params.iter().copied());
+            let (own, params): (Vec<_>, Vec<_>) =
+                read.params.iter().copied().partition(|(option, _)| *option == "check" && is_unit(agent));
+            own.into_iter().for_each(|(option, text)| set_value(&mut table, option, Value::from(text)));
+            set_pairs(&mut table, "params", params);
         } else if let Some((option, _)) = read.params.iter().find(|(option, _)| !is_own_option(option, has_image)) {
             return Err(words.usage_error(format!("unknown option {option}: {name} has no agent")));
         } else {
@@ -133,8 +141,10 @@ impl Editor {
         }
         let has_image = table.contains_key("image");
         let is_built_in = table.get("agent").and_then(|it| config::BuiltIn::named(it.as_str()?)).is_some();
+        let has_own_check = table.contains_key("check") || is_unit(table.get("agent").and_then(|it| it.as_str()));
         let (own, params): (Vec<&Pair<'_>>, Vec<_>) =
             read.params.iter().partition(|(option, _)| match table.contains_key("agent") {
+                true if *option == "check" && (has_image || has_own_check) => true,
                 true if is_built_in => matches!(*option, "replicas" | "address"),
                 // Other names may be parameters of the agent in the image.
                 true => has_image && matches!(*option, "image" | "replicas"),

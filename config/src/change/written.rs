@@ -94,7 +94,7 @@ fn node_fields(of: &Node) -> Fields {
 }
 
 fn resource_fields(of: &Resource) -> Fields {
-    let Resource { id: _, kind, template, meta, params, inherits_no_params: _, utilization, operations } = of;
+    let Resource { id: _, kind, template, meta, params, inherits_no_params: _, utilization, check, operations } = of;
     let mut fields = Fields::default();
     let mut options = META;
     let all: Vec<Opt>;
@@ -112,6 +112,7 @@ fn resource_fields(of: &Resource) -> Fields {
         }
     }
     fields.set_some("template", template.as_ref());
+    fields.set_some("check", check.as_ref());
     set_options("", options, meta, &mut fields);
     set_options("params.", &[], params, &mut fields);
     set_options("utilization.", &[], utilization, &mut fields);

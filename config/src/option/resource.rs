@@ -497,11 +497,12 @@ pub(crate) static RESOURCE: Section = Section {
             "check",
             ValueKind::Text,
             OptionDefault::Unset("none"),
-            "Command line that checks the service. Exit code 0 means running, 75 running but not healthy, 126 and 127 \
-             an error, any other code not running. Optional with `run` and `image`: the service has started when this command succeeds, within the \
-             start timeout. Without it, the service is healthy while its process runs. With `image`, the command runs \
-             inside the container, without a shell if it is a JSON list, and replaces the engine's health check. Instead of a command line, it can be a URL: `http://localhost:8080/health`, \
-             `https://...` or `tcp://localhost:5432`.",
+            "URL or command line that checks the service: `http://localhost:8080/health`, `https://...` or \
+             `tcp://localhost:5432`. With `start` and `stop`, exit code 0 means running, 75 running but not healthy, \
+             126 and 127 an error, any other code not running. Optional for all other services, which have started \
+             when it succeeds, and have failed when it fails. With `image`, a command runs inside the container, \
+             without a shell if it is a JSON list, and replaces the engine's health check. See \
+             [monitors](services/monitors.md#check-that-a-service-replies).",
         )
         .also_tried(&["status"]),
         PROGRAM[0],

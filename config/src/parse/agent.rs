@@ -53,7 +53,9 @@ pub(super) fn read(id: &str, fields: &Fields<'_>, file: &Fields<'_>, report: &mu
     }
     let lines: Vec<&str> = COMMAND_LINES.into_iter().filter(|line| fields.has(line)).collect();
     let template = find_template(fields, file, report);
-    let inherited = template.as_ref().filter(|_| lines.is_empty() && !fields.has("agent"));
+    // Each agent can have a `check`.
+    let action = lines.first().filter(|line| **line != "check");
+    let inherited = template.as_ref().filter(|_| action.is_none() && !fields.has("agent"));
     let text = fields.text("agent").or_else(|| inherited?.text("agent"));
     let agent = match &text {
         Some(text) if text.value == "address" => {
@@ -71,7 +73,7 @@ pub(super) fn read(id: &str, fields: &Fields<'_>, file: &Fields<'_>, report: &mu
         }
         Some(text) if text.value != "command" => parse_agent(text, report),
         // An invalid `agent` and an unknown template are reported elsewhere.
-        None if fields.has("agent") || lines.is_empty() && fields.has("template") && template.is_none() => {
+        None if fields.has("agent") || action.is_none() && fields.has("template") && template.is_none() => {
             return AgentRef::default();
         }
         _ => {
@@ -80,7 +82,7 @@ pub(super) fn read(id: &str, fields: &Fields<'_>, file: &Fields<'_>, report: &mu
             return AgentRef::Command(CommandLines { start: line("start"), stop: line("stop"), check: line("check") });
         }
     };
-    if let Some(line) = lines.first() {
+    if let Some(line) = action {
         let kind = match &agent {
             AgentRef::Ocf { .. } => "an OCF agent",
             AgentRef::Service(Service::Address(_)) => "an address",
@@ -89,7 +91,7 @@ pub(super) fn read(id: &str, fields: &Fields<'_>, file: &Fields<'_>, report: &mu
             _ => return agent,
         };
         let message = format!("{} has both {kind} and a `{line}` line", fields.subject);
-        let hint = format!("remove one of the two: {kind} needs no command lines");
+        let hint = format!("remove one of the two: {kind} needs no `start` or `stop`");
         report.error(fields.span_of(line), message, Some(hint));
     }
     agent

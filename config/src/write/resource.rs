@@ -80,6 +80,7 @@ impl Writer {
     /// Writes the options that primitives of all classes have.
     fn finish_primitive(&mut self, mut table: Table, resource: &Resource) {
         self.push_params(&mut table, resource);
+        table.push_optional("check", resource.check.as_ref());
         let (own, more) = split_sets(&resource.utilization);
         table.push_numbers("utilization", &own, &mut self.left_out);
         self.push_meta(&mut table, resource);

@@ -24,6 +24,9 @@ pub struct Resource {
     pub inherits_no_params: bool,
     /// Capacity that the resource requires of its node.
     pub utilization: Vec<AttributeSet>,
+    /// `check` of a unit, an OCF agent or an address. That of other services is a part of their agent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub check: Option<String>,
     /// Configured operations.
     pub operations: Vec<Operation>,
 }

@@ -19,6 +19,7 @@ pub fn is_down(resource: &ResourceSummary) -> bool {
         ResourceCondition::Unknown if !resource.managed => false,
         ResourceCondition::Stopped if resource.note.is_some() && !resource.is_waiting => true,
         _ if refuses_writes(resource).is_some() => true,
+        _ if resource.instances.iter().map(|it| it.unreachable).min() == Some(true) => true,
         _ if !resource.managed
             && has_failed_instance(resource)
             && !resource.promoted.is_empty()

@@ -27,6 +27,9 @@ pub struct FoundImage {
     pub name: String,
     /// Short id, as the engine lists it; empty if the engine has no such image.
     pub id: String,
+    /// Digest of the content in its registry, if it is known. Unlike the id, it does not depend on the engine's storage.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub digest: Option<String>,
     /// Processor architecture of the host. One release of an image has another id for each architecture.
     pub architecture: String,
     /// `true` if a container still runs this content, although the name has got another one.
@@ -82,11 +85,29 @@ pub fn missing_image<'a>(agent: &AgentRef, images: &'a FoundImages) -> Option<&'
     images.iter().find(|it| it.id.is_empty() && image_names([agent]).contains_key(&it.name)).map(|it| &*it.name)
 }
 
+/// Returns the names of the images that are missing in only one of two reports.
+#[must_use]
+pub fn changed_images(old: &FoundImages, new: &FoundImages) -> Vec<String> {
+    old.symmetric_difference(new).filter(|it| it.id.is_empty()).map(|it| it.name.clone()).collect()
+}
+
+/// Returns a report without digests, for members that must not store them.
+#[must_use]
+pub fn without_digests(images: FoundImages) -> FoundImages {
+    images.into_iter().map(|it| FoundImage { digest: None, ..it }).collect()
+}
+
+/// Returns `false` for an image that no registry has.
+#[must_use]
+pub fn has_registry(image: &str) -> bool {
+    !image.starts_with("localhost/")
+}
+
 /// Removes the entries that a report must not contain.
 pub fn limit_images(images: &mut FoundImages) {
     let is_plain = |text: &String| text.len() <= MAX_TEXT && text.chars().all(|it| it.is_ascii_graphic());
     let is_valid = |it: &FoundImage| {
-        [&it.name, &it.id, &it.architecture].into_iter().all(is_plain)
+        [&it.name, &it.id, &it.architecture].into_iter().chain(&it.digest).all(is_plain)
             && it.volumes.len() <= MAX_VOLUMES
             && it.volumes.iter().all(|it| it.len() <= MAX_TEXT && !it.contains(char::is_control))
     };
@@ -101,12 +122,15 @@ pub fn describe_difference<'a>(
     let (name, _) = image_names([agent]).pop_first()?;
     let mut places: BTreeMap<&FoundImage, Vec<&NodeId>> = BTreeMap::new();
     for (node, images) in nodes {
-        images
-            .iter()
-            .filter(|it| it.name == name && !it.id.is_empty())
-            .for_each(|it| places.entry(it).or_default().push(node));
+        for image in images.iter().filter(|it| it.name == name && !it.id.is_empty()) {
+            let is_alike = |it: &&FoundImage| (&it.id, it.is_replaced) == (&image.id, image.is_replaced);
+            places.entry(places.keys().copied().find(is_alike).unwrap_or(image)).or_default().push(node);
+        }
     }
-    let differs = |one: &FoundImage| places.keys().any(|it| it.architecture == one.architecture && it.id != one.id);
+    let differs = |one: &FoundImage| {
+        let is_other = |it: &FoundImage| it.id != one.id && (it.digest.is_none() || it.digest != one.digest);
+        places.keys().any(|it| it.architecture == one.architecture && is_other(it))
+    };
     let parts = places.iter().filter(|(image, _)| differs(image)).map(|(image, nodes)| {
         format!(
             "{} {}on {}",

@@ -232,6 +232,14 @@ impl NodeSummary {
     }
 }
 
+impl JobSummary {
+    /// Returns `true` if the last run that has ended has failed.
+    #[must_use]
+    pub fn has_failed(&self) -> bool {
+        self.runs.iter().rev().find_map(|run| run.end.as_ref()).is_some_and(|end| end.failure.is_some())
+    }
+}
+
 impl ResourceSummary {
     /// Returns the numbers of instances that are known to run.
     #[must_use]

@@ -9,6 +9,7 @@ mod component;
 mod fence;
 mod file;
 mod history;
+mod images;
 mod incident;
 mod invariants;
 mod job;

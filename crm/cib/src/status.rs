@@ -276,13 +276,20 @@ impl History {
         self.last_record().map_or(Activity::Unknown, OperationRecord::activity)
     }
 
-    /// Returns `true` if an order is pending, or a failure or a failed notification counts.
+    /// Returns `true` if an order is pending, or a failure, a failed notification or a missing link counts.
     #[must_use]
     pub fn is_eventful(&self) -> bool {
         !self.pending.is_empty()
             || !self.failures.is_empty()
             || self.notification_error.is_some()
             || self.was_left_failing
+            || self.lacks_link()
+    }
+
+    /// Returns `true` if the node has last reported that it has no link for the address of the service.
+    #[must_use]
+    pub fn lacks_link(&self) -> bool {
+        self.last_record().is_some_and(|it| it.report.lacks_link)
     }
 
     /// Returns the end of the last operation that has changed the service, in milliseconds since 1970.

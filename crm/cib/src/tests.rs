@@ -65,6 +65,7 @@ pub(crate) fn start(place: &str) -> Operation {
         last_seen: Default::default(),
         stop_policy: Default::default(),
         tolerated_failures: None,
+        check: None,
         extra_run: None,
         meta: BTreeMap::new(),
     }
@@ -92,6 +93,7 @@ fn result(order: u64, name: OperationName, outcome: Outcome, wall_ms: u64) -> Ci
         elapsed: Duration::ZERO,
         lacks_program: false,
         is_unproven: false,
+        lacks_link: false,
         queued: Default::default(),
         log: Vec::new(),
     };

@@ -18,7 +18,7 @@ use crate::reason::describe_location;
 use crate::role::Role;
 use crate::situation::Situation;
 use crate::word::without_instance_number as base;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Problem in a configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -97,22 +97,23 @@ fn find_stopped_resources(started: &Situation, rest: &Situation, found: &mut Vec
     }
 }
 
-/// Finds resources that do not run on the node that a location constraint requires.
+/// Finds resources that run on none of the nodes that their location constraints require.
 fn find_unmet_locations(rest: &Situation, found: &mut Vec<String>) {
     let facts = facts::read(rest);
-    for location in &crate::constraint::resolve(&facts).locations {
-        let asked = location.nodes.iter().filter(|(_, score)| score.is_mandatory()).map(|(node, _)| *node);
-        let asked: Vec<_> = asked.collect();
+    let mut required: BTreeMap<ResourceIx, Vec<_>> = BTreeMap::new();
+    let constraints = crate::constraint::resolve(&facts);
+    for location in constraints.locations.iter().filter(|it| it.role.is_none()) {
+        let nodes = location.nodes.iter().filter(|(_, score)| score.is_mandatory());
+        required.entry(location.resource).or_default().extend(nodes.map(|(node, _)| (*node, location)));
+    }
+    for asked in required.values() {
+        let Some(&(node, location)) = asked.first() else { continue };
         let parts = facts.primitives(location.resource);
         let places: Vec<_> = parts.iter().flat_map(|&part| facts[part].on.iter().copied()).collect();
-        if asked.is_empty()
-            || location.role.is_some()
-            || places.is_empty()
-            || asked.iter().any(|it| places.contains(it))
-        {
+        if places.is_empty() || asked.iter().any(|(node, _)| places.contains(node)) {
             continue;
         }
-        let (name, node) = (&facts[location.resource].id, &facts[asked[0]].name);
+        let (name, node) = (&facts[location.resource].id, &facts[node].name);
         let against =
             explain(rest, name, Some(node)).ok().and_then(forbidding_reason).map(|words| format!(": {words}"));
         found.push(format!(
@@ -179,6 +180,11 @@ mod tests {
     fn a_resource_that_can_run_nowhere_is_reported() {
         let found = found(&format!("{WEB}avoid = [\"a\", \"b\"]\n"));
         assert!(found.len() == 1 && found[0].starts_with("web cannot run on any node"), "{found:?}");
+    }
+
+    #[test]
+    fn one_of_several_mandatory_nodes_is_enough() {
+        assert_eq!(found(&format!("{WEB}prefer = {{ a = \"mandatory\", b = \"mandatory\" }}\n")), Vec::<String>::new());
     }
 
     #[test]

@@ -305,6 +305,7 @@ impl DcState {
 
     fn request_plan(&mut self, member: &mut Member, now: Moment) -> Option<SchedulerRequest> {
         let mut question = member.new_scheduler_request(now, Question::DcPlan).ok()?;
+        question.previous = self.planned.clone().filter(|_| !self.idle);
         self.planned_for = Some(Arc::clone(&member.cib().definitions));
         for (node, resource, order) in self.engine.open_announcements() {
             question.ignore_order(node, resource, order);
@@ -383,6 +384,10 @@ impl DcState {
             {
                 self.engine.handle_news(news);
                 Progress::Unforeseen(format!("{} needs another probe on {node}", report.resource))
+            }
+            ChangeNews::Recorded { node, report } if report.lacks_link => {
+                self.engine.handle_news(news);
+                Progress::Unforeseen(format!("{node} has no link for {}", report.resource))
             }
             // The result is the expected one, but does not allow the start that follows it.
             ChangeNews::Recorded { node, report }

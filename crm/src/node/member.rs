@@ -136,7 +136,17 @@ impl Member {
         let (cib, wall_ms) = (self.cib(), now.wall_ms);
         let is_cold_start = self.introduction_wait_end(now).is_some();
         let members = &members;
-        Ok(look(&Situation { cib, members, dc, quorum, wall_ms, waiting_for_nodes, is_cold_start, others: None }))
+        Ok(look(&Situation {
+            cib,
+            members,
+            dc,
+            quorum,
+            wall_ms,
+            waiting_for_nodes,
+            is_cold_start,
+            others: None,
+            previous: None,
+        }))
     }
 
     /// Returns the time until which a newly started cluster waits for nodes not yet seen; `None` if it does not wait.

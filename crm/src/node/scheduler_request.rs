@@ -10,6 +10,7 @@ use crate::preview::rebalance::end_move;
 use crate::preview::what_if::{
     check_move, completed_move, plan_for_clients, preview_file, refusal_response, unsafe_refusal, with_reasons,
 };
+use crate::schedule::Schedule;
 use crate::shell::ClientId;
 use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
 use api::{OverrideEdit, Reboots, RefusedChange};
@@ -185,6 +186,9 @@ pub struct SchedulerRequest {
     is_cold_start: bool,
     #[serde(skip)]
     last_plan: Option<Arc<LastPlan>>,
+    /// Plan that the DC has run so far.
+    #[serde(skip)]
+    pub(crate) previous: Option<Arc<Schedule>>,
     /// Part of the cluster that was planned; `None` for all.
     #[serde(skip)]
     part: Option<Part>,
@@ -214,6 +218,7 @@ impl SchedulerRequest {
             waiting_for_nodes: situation.waiting_for_nodes,
             is_cold_start: situation.is_cold_start,
             last_plan: None,
+            previous: None,
             part: None,
         }
     }
@@ -282,6 +287,7 @@ impl SchedulerRequest {
             waiting_for_nodes: self.waiting_for_nodes,
             is_cold_start: self.is_cold_start,
             others: None,
+            previous: self.previous.as_ref(),
         }
     }
 

@@ -27,6 +27,7 @@ mod jobs;
 mod leaving;
 mod loops;
 mod maintenance;
+mod missing_software;
 mod network_return;
 mod operators;
 mod overload;

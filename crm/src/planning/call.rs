@@ -5,7 +5,7 @@ use super::{Situation, notify};
 use cib::{Activity, Definition, History};
 use config::{NodeId, OnFail, OperationName, ResourceId};
 use notify::NotificationData;
-use resource_agents::{LastSeen, Operation, Outcome, StopPolicy, find_pid_file};
+use resource_agents::{HealthCheck, LastSeen, Operation, Outcome, StopPolicy, find_pid_file};
 use scheduler::facts::{Facts, digest, operation};
 use scheduler::graph::Carrier;
 use scheduler::index::{NodeIx, ResourceIx};
@@ -132,6 +132,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             extra_run: super::healthy_time::min_healthy_time(self.facts, like)
                 .filter(|_| interval.is_some() && expect.is_running()),
             last_seen: LastSeen::Stopped,
+            check: None,
             stop_policy: StopPolicy::default(),
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
@@ -142,12 +143,36 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         if name == OperationName::Stop && is_managed {
             operation.stop_policy = self.stop_policy(&operation, like, history);
         }
+        // An instance that a roll-out has not reached may not pass the check of the new definition.
+        let is_old = history.is_some_and(|it| self.running_definition(it, action, name).is_some())
+            && cib::roll_out_of(self.situation.cib, &operation.resource)
+                .is_some_and(|(_, it)| it.is_outdated(&operation.resource, node));
+        operation.check = self.health_check(&operation, like).filter(|_| !is_old);
         if interval.is_some() {
             let named = resource.meta_attributes.pid_file.clone().or_else(|| find_pid_file(&operation.params));
             let path = named.or_else(|| self.situation.cib.status.advice.of(&operation.agent)?.pid_file.clone());
             operation.meta.extend(path.map(|it| (Operation::PID_FILE.to_owned(), it)));
         }
         Ok((operation, fingerprint))
+    }
+
+    /// Returns the `check` for an operation after which the service must reply. In a promotable clone, only promoted
+    /// instances must. It does not get the long default timeouts of units and agents, for which clients would wait.
+    fn health_check(&self, operation: &Operation, at: ResourceIx) -> Option<HealthCheck> {
+        let line = self.facts[at].written?.check.clone()?;
+        let is_promotable = self.facts.clone_of(at).is_some_and(|it| self.facts[it].is_promotable());
+        let serves = match (operation.name, operation.interval) {
+            (OperationName::Start, _) => !is_promotable,
+            (OperationName::Promote, _) => true,
+            (OperationName::Monitor, Some(_)) => {
+                operation.expect == if is_promotable { Outcome::Promoted } else { Outcome::Ok }
+            }
+            _ => false,
+        };
+        let file = &self.situation.cib.definitions.written;
+        let own = &file.resource(operation.resource.base_name())?.operations;
+        let written = file.operation_options(own, operation.name.as_str(), operation.interval.unwrap_or_default());
+        serves.then(|| HealthCheck { line, timeout: written.timeout.unwrap_or(Duration::from_millis(TIMEOUT_MS)) })
     }
 
     /// Returns the rules for a stop. Only a service that has not failed gets more time than its timeout. With

@@ -24,6 +24,7 @@ pub(crate) struct LastPlan {
     wall_ms: u64,
     waiting_for_nodes: bool,
     is_cold_start: bool,
+    previous: Option<Arc<Schedule>>,
 }
 
 /// Some components of the cluster.
@@ -68,6 +69,7 @@ impl LastPlan {
             wall_ms: situation.wall_ms,
             waiting_for_nodes: situation.waiting_for_nodes,
             is_cold_start: situation.is_cold_start,
+            previous: situation.previous.cloned(),
         }
     }
 
@@ -75,7 +77,8 @@ impl LastPlan {
     pub(crate) fn situation(&self) -> Situation<'_> {
         let LastPlan { cib, view: (members, dc, quorum), wall_ms, waiting_for_nodes, is_cold_start, .. } = self;
         let (wall_ms, waiting_for_nodes, is_cold_start) = (*wall_ms, *waiting_for_nodes, *is_cold_start);
-        Situation { cib, members, dc: dc.as_ref(), quorum, wall_ms, waiting_for_nodes, is_cold_start, others: None }
+        let (dc, previous) = (dc.as_ref(), self.previous.as_ref());
+        Situation { cib, members, dc, quorum, wall_ms, waiting_for_nodes, is_cold_start, others: None, previous }
     }
 
     /// Returns `true` if this plan may depend on the pace of roll-outs.

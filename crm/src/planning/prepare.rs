@@ -5,6 +5,7 @@ pub(super) mod failed_copies;
 pub(super) mod guest;
 pub(super) mod instances;
 pub(super) mod last_choice;
+pub(super) mod links;
 pub(super) mod restart;
 pub(crate) mod roll_out;
 pub(super) mod settings;

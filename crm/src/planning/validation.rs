@@ -53,6 +53,7 @@ impl Validation {
             waiting_for_nodes: false,
             is_cold_start: false,
             others: None,
+            previous: None,
         };
         let mut trial = Trial::new(&real);
         // The real change reports the refusal.

@@ -11,7 +11,7 @@ use super::{
 use crate::shell::{ClientId, Moment, StopKind};
 use api::Revision;
 use api::control::{ControlRequest, ControlResponse, Refusal};
-use api::image::{FoundImages, ImageNames};
+use api::image::{FoundImages, ImageNames, ImageQuery, changed_images, without_digests};
 use config::{NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
 use membership::Term;
@@ -68,6 +68,7 @@ pub struct RemoteNode {
     key_problem: Option<String>,
     image_names: ImageNames,
     images: FoundImages,
+    pulls: BTreeSet<ImageQuery>,
     /// Services that may be unmanaged, as last reported by a member.
     unmanaged: BTreeSet<ResourceId>,
     /// Guards of units, as last reported by a member.
@@ -101,6 +102,7 @@ impl RemoteNode {
             key_problem: None,
             image_names: ImageNames::new(),
             images: FoundImages::new(),
+            pulls: BTreeSet::new(),
             unmanaged: BTreeSet::new(),
             guards: None,
             lease: Lease::default(),
@@ -134,7 +136,12 @@ impl RemoteNode {
             RemoteInput::Watchdog(armed) => self.armed = armed,
             RemoteInput::WatchdogChecked(check) => self.check = check,
             RemoteInput::KeyProblem(problem) => self.key_problem = problem,
-            RemoteInput::Images(images) => self.images = images,
+            RemoteInput::Images(images) => {
+                let before = std::mem::replace(&mut self.images, without_digests(images));
+                for image in changed_images(&before, &self.images) {
+                    self.step_executor(now, resource_agents::Input::ImageChanged(image));
+                }
+            }
             RemoteInput::Secrets(values) => {
                 let offer = values.into_iter().map(|(name, value)| (name, Some(value))).collect();
                 self.effects.extend(self.secrets.record(cib::Generation::default(), offer).map(RemoteEffect::Secrets));
@@ -191,6 +198,12 @@ impl RemoteNode {
     #[must_use]
     pub fn image_names(&self) -> &ImageNames {
         &self.image_names
+    }
+
+    /// Returns the images that this host must pull.
+    #[must_use]
+    pub fn due_pulls(&self) -> &BTreeSet<ImageQuery> {
+        &self.pulls
     }
 
     /// Returns the guards of units on this host, once a member with quorum has reported them.
@@ -255,6 +268,7 @@ impl RemoteNode {
             self.guards.clone_from(&notice.guards);
         }
         self.image_names.clone_from(&notice.image_names);
+        self.pulls.clone_from(&notice.pulls);
         missing.extend((notice.images != self.images).then(|| RemoteReport::Images(self.images.clone())));
         if notice.needs_inventory {
             missing.extend(self.services.inventory(notice.term));

@@ -124,6 +124,7 @@ fn summarize_instance(
     let state = resource_state(std::slice::from_ref(place));
     Some(InstanceSummary {
         node: node.clone(),
+        unreachable: history.lacks_link(),
         replication: None,
         number: id.instance_number(),
         state,
@@ -503,6 +504,9 @@ fn status_remark(cib: &Cib, now: &Facts<'_>, name: &ResourceId, places: &[KnownI
 
 /// Returns the last error if it means that the agent cannot run on the node at all.
 pub(super) fn agent_error(history: &History) -> Option<String> {
+    if history.lacks_link() && history.activity() == Activity::Inactive {
+        return Some("the interface for its address has no link".to_owned());
+    }
     let last = history.records.iter().max_by_key(|record| record.call)?;
     let report = Some(&last.report).filter(|it| it.outcome.is_agent_error())?;
     let reason = report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();

@@ -417,8 +417,13 @@ fn add_agent_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<R
         // If the resource runs nowhere, its own line has the reason.
         for (id, why) in unable.filter(|(id, _)| runs(id) && !cib.cluster().is_banned(id, node)) {
             let text = format!("{id} cannot fail over to {node}: {why}");
-            let risk = Risk::new(ProblemKind::Resource, (id, node), text)
-                .with_remedy("When this is fixed", format!("paceline resource cleanup {}", id.base_name()));
+            let risk = Risk::new(ProblemKind::Resource, (id, node), text);
+            let risk = match cib.history(node, id).is_some_and(History::lacks_link) {
+                true => risk.with_advice(format!("Check the cable of {node}, and its switch")),
+                false => {
+                    risk.with_remedy("When this is fixed", format!("paceline resource cleanup {}", id.base_name()))
+                }
+            };
             if !risks.iter().any(|known| known.is_same(&risk)) {
                 risks.push(risk);
             }

@@ -25,7 +25,6 @@ pub use program::find_own_program;
 pub use secret::{UsedSecret, provide_secrets};
 pub use secret_key::SecretKey;
 pub use service::{
-    EscapedProcesses, ExitWatcher, IMAGE_FORMAT, NetworkManager, ProcessIdentity, ServiceOptions, Services,
-    docker_wrapper, has_guard, image_command, lacks_image, program_directories, real_unit_name, update_guards,
-    wrong_units,
+    EscapedProcesses, ExitWatcher, NetworkManager, ProcessIdentity, ServiceOptions, Services, docker_wrapper,
+    has_guard, image_command, lacks_image, program_directories, real_unit_name, update_guards, wrong_units,
 };

@@ -97,7 +97,8 @@ mod tests {
         let base = std::env::temp_dir().join(format!("paceline-output-{name}-{}", std::process::id()));
         fs::create_dir_all(&base).unwrap();
         let runner = crate::RunnerOptions::default();
-        let services = ServiceOptions { directory: base.join("services"), prefix: String::new(), runner };
+        let services =
+            ServiceOptions { directory: base.join("services"), scripts: base.clone(), prefix: String::new(), runner };
         let source = LogSource { writers: [LogWriter::Calls("web".to_owned())].into(), ..LogSource::default() };
         let lines = || read(&source, &services, &mut (0..u64::MAX)).into_iter().map(|it| (it.priority, it.text));
         test(&path(&services, "web"), &|| lines().collect());

@@ -258,7 +258,12 @@ async fn run_recorded(
     let find = |resource| identify(resource).and_then(|(mark, escaped)| ServiceGroup::find(mark, escaped));
     match (&options.exits, &lasting) {
         (Some(exits), LeftoverPolicy::Kept(resource) | LeftoverPolicy::Ended(resource, _)) => exits.forget(resource),
-        (Some(exits), LeftoverPolicy::Followed(resource, file)) => exits.watch(resource, file, || open(resource)).await,
+        (Some(exits), LeftoverPolicy::Followed(resource, file)) => {
+            exits.watch(resource, file, || open(resource)).await;
+            if let Some(why) = exits.describe_suspension(resource).await {
+                return empty_result(Exit::Reported(Outcome::Error, why), Instant::now());
+            }
+        }
         _ => {}
     }
     let group = match &lasting {
@@ -269,7 +274,7 @@ async fn run_recorded(
         },
         LeftoverPolicy::Ended(resource, _) => {
             invocation.timeout += extra_time;
-            open(resource).inspect(ServiceGroup::release_scopes)
+            open(resource).inspect(ServiceGroup::release_scopes).inspect(ServiceGroup::resume)
         }
         LeftoverPolicy::Forced(resource) => {
             if let Some(group) = open(resource)

@@ -10,6 +10,7 @@ mod container;
 mod escaped;
 mod exits;
 mod guard;
+mod interfaces;
 mod neighbours;
 mod network_manager;
 mod output;
@@ -26,7 +27,6 @@ mod unit_settings;
 
 pub(crate) use container::container_name;
 pub use container::docker_wrapper::docker_wrapper;
-pub use container::volume::IMAGE_FORMAT;
 pub use container::{image_command, lacks_image, program_directories};
 pub use escaped::EscapedProcesses;
 pub use exits::ExitWatcher;
@@ -41,21 +41,15 @@ use crate::process::lock;
 use config::{Config, ResourceId, Service};
 use record::ServiceRecords;
 use resource_agents::{
-    Exit, FIRST_ERROR, InvocationResult, MAX_EXTRA_TIME, Outcome, ServiceAction, ServiceTask, UnitGuards,
+    Exit, FIRST_ERROR, FIRST_READINESS_PAUSE, InvocationResult, MAX_EXTRA_TIME, MAX_READINESS_PAUSE, Outcome,
+    ServiceAction, ServiceTask, UnitGuards,
 };
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep};
-
-/// First pause between two checks of a service that is starting. Each pause is twice as long as the one before.
-const FIRST_READINESS_PAUSE: Duration = Duration::from_millis(50);
-
-/// Longest pause between two checks of a service that is starting.
-const MAX_READINESS_PAUSE: Duration = Duration::from_secs(1);
 
 /// Outcome of a task or state of a service, and the reason, which may be empty.
 type Verdict = (Outcome, String);
@@ -69,6 +63,8 @@ fn ok() -> Verdict {
 pub struct ServiceOptions {
     /// Directory for the records of running services. It must outlive the daemon, but not a reboot (`/run`).
     pub directory: PathBuf,
+    /// Directory for scripts that containers run. Many hosts mount `/run` with `noexec`.
+    pub scripts: PathBuf,
     /// Prefix of container names. The name of the resource follows.
     pub prefix: String,
     /// Settings for the processes that this module starts, such as checks and container engines.
@@ -116,6 +112,7 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
             ends: Mutex::default(),
             output_writers: Mutex::default(),
             health_checks: Mutex::default(),
+            ports: container::ports::PublishedPorts::default(),
             network_turn: tokio::sync::Mutex::default(),
         };
         Services { shared: Arc::new(shared), done, under_way: Arc::default() }
@@ -151,7 +148,7 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
             let mut exit = tokio::select! {
                 // After a delay of this daemon, a task may be complete although its time is up.
                 biased;
-                (outcome, why) = shared.run_task(&task) => Exit::Reported(outcome, why),
+                verdict = shared.run_task(&task) => shared.to_exit(&task, verdict),
                 () = sleep(task.timeout + task.extra_time) => Exit::TimedOut,
                 Ok(()) = given_up => Exit::Cancelled,
             };
@@ -198,7 +195,8 @@ struct SharedState {
     output_writers: Mutex<BTreeMap<ResourceId, ProcessIdentity>>,
     /// Health checks of the containers, as their engines have last reported them.
     health_checks: Mutex<BTreeMap<ResourceId, container::health::HealthCheck>>,
-    /// Held while the network of containers is created.
+    ports: container::ports::PublishedPorts,
+    /// Held while the network of containers is created or repaired.
     network_turn: tokio::sync::Mutex<()>,
 }
 
@@ -223,6 +221,23 @@ impl SharedState {
             (Service::Program(_), ServiceAction::Start) => self.start_until_ready(task).await,
             (Service::Program(_), ServiceAction::Stop) => self.stop_program(task).await,
             (Service::Program(_), ServiceAction::Check) => self.check_process(task).await,
+        }
+    }
+
+    /// Adds to a verdict whether the address of the service has a link.
+    fn to_exit(&self, task: &ServiceTask, (outcome, why): Verdict) -> Exit {
+        let is_lost = task.service.address().is_some_and(|it| self.addresses.links.is_lost(&task.resource, it));
+        // The monitor of a running address has waited for its link before it reports it as degraded.
+        let is_settled = match task.action {
+            ServiceAction::Check => {
+                matches!(outcome, Outcome::NotRunning | Outcome::Degraded | Outcome::DegradedPromoted)
+            }
+            action => action == ServiceAction::Stop && outcome == Outcome::Ok,
+        };
+        if is_lost && is_settled && task.is_searched {
+            Exit::WithoutLink(outcome, why)
+        } else {
+            Exit::Reported(outcome, why)
         }
     }
 

@@ -80,6 +80,7 @@ fn service(name: OperationName, check: &str, pid: &Path) -> Operation {
         last_seen: Default::default(),
         stop_policy: Default::default(),
         tolerated_failures: None,
+        check: None,
         extra_run: None,
         resource: ResourceId::new("service").unwrap(),
         agent: AgentRef::Command(CommandLines {

@@ -24,6 +24,7 @@ impl Node {
         let (changed_sender, changed) = mpsc::unbounded_channel();
         let options = ServiceOptions {
             directory: scratch.0.join("services"),
+            scripts: scratch.0.join("scripts"),
             prefix: format!("paceline-test-{}-", std::process::id()),
             runner: RunnerOptions { env, ..RunnerOptions::default() },
         };
@@ -51,6 +52,7 @@ impl Node {
             self.last,
             ServiceTask {
                 is_unmanaged: false,
+                is_searched: false,
                 extra_time: self.extra_time,
                 is_forced: false,
                 is_probe: false,

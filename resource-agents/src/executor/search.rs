@@ -1,4 +1,5 @@
-//! Looks for second copies, and for unmanaged services that an operator has started or stopped.
+//! Looks for second copies, for unmanaged services that an operator has started or stopped, and for services that this
+//! node has become able or unable to run.
 //!
 //! The search repeats the last probe of one service after the other, at a rate that has a fixed limit. It decides
 //! nothing, and an error counts for nothing: it only requests a probe, which the cluster then orders.
@@ -39,6 +40,10 @@ pub(super) struct Search {
     probes: BTreeMap<ResourceId, Option<Operation>>,
     /// Last outcome of each service that shows whether it can run here, or runs.
     outcomes: BTreeMap<ResourceId, Outcome>,
+    /// Services whose last result had no link.
+    without_link: BTreeSet<ResourceId>,
+    /// Services that are checked before all others, because the host has changed.
+    hastened: BTreeSet<ResourceId>,
     /// Services that this round has not checked yet, and the time between two of them.
     round: (Vec<ResourceId>, Duration),
     /// Time of the next check; `None` if there is nothing to search for.
@@ -58,8 +63,13 @@ impl Search {
     }
 
     /// Records a result that the cluster gets.
-    pub(super) fn record(&mut self, operation: &Operation, outcome: Outcome) {
+    pub(super) fn record(&mut self, operation: &Operation, outcome: Outcome, lacks_link: bool) {
         let id = &operation.resource;
+        if lacks_link {
+            self.without_link.insert(id.clone());
+        } else {
+            self.without_link.remove(id);
+        }
         if operation.is_probe() {
             let probe = Operation { expect: Outcome::NotRunning, last_seen: LastSeen::Stopped, ..operation.clone() };
             self.probes.insert(id.clone(), Some(probe));
@@ -69,6 +79,37 @@ impl Search {
             (OperationName::Stop, Outcome::Ok) => self.outcomes.insert(id.clone(), Outcome::NotRunning),
             _ => self.outcomes.insert(id.clone(), outcome),
         };
+    }
+
+    pub(super) fn is_active(&self) -> bool {
+        self.due.is_some()
+    }
+
+    pub(super) fn lacks_link(&self, id: &ResourceId) -> bool {
+        self.without_link.contains(id)
+    }
+
+    /// Has the services with such a probe checked before all others.
+    pub(super) fn hasten(&mut self, is_meant: impl Fn(&Operation) -> bool) {
+        self.hastened.extend(self.probes.values().flatten().filter(|it| is_meant(it)).map(|it| it.resource.clone()));
+    }
+
+    /// Handles an event of a service. For one with an address, this may be a change of its link.
+    pub(super) fn follow_link(&mut self, id: &ResourceId) {
+        let probe = self.probes.get(id).and_then(Option::as_ref);
+        if probe.is_some_and(|it| matches!(&it.agent, AgentRef::Service(it) if it.address().is_some())) {
+            self.hastened.insert(id.clone());
+        }
+    }
+
+    /// Returns a stopped service that was hastened. One whose queue is busy waits, because its result may be outdated.
+    fn take_hastened(&mut self, is_idle: impl Fn(&ResourceId) -> bool) -> Option<ResourceId> {
+        self.hastened.retain(|id| {
+            self.outcomes.get(id).is_some_and(|it| *it == Outcome::NotRunning || it.is_agent_error())
+                && self.services.all.contains(id.base_name())
+                && !self.probes.get(id).and_then(Option::as_ref).is_some_and(may_disturb)
+        });
+        self.hastened.extract_if(.., is_idle).next()
     }
 
     /// Returns `true` if a service is stopped or unmanaged, and a check can find anything. Only the cluster starts a
@@ -115,15 +156,20 @@ fn request_probe(id: ResourceId, outcome: Outcome, why: &str) -> Output {
 impl Executor {
     /// Starts the next check of the search if it is due. A service with orders or monitors needs none.
     pub(super) fn continue_search(&mut self, now: Instant, out: &mut Vec<Output>) {
-        let is_due = self.search_deadline().is_some_and(|due| due <= now);
-        let id = is_due.then(|| self.search.take_turn(now)).flatten();
-        let Some(id) = id.filter(|id| self.queues.all().get(id).is_none_or(Queue::is_idle)) else { return };
+        let Some(due) = self.search_deadline() else { return };
+        let is_idle = |id: &ResourceId| self.queues.all().get(id).is_none_or(Queue::is_idle);
+        let hastened = self.search.take_hastened(is_idle);
+        let purpose = InvocationPurpose::Search { is_hastened: hastened.is_some() };
+        let Some(id) = hastened.or_else(|| (due <= now).then(|| self.search.take_turn(now))?.filter(is_idle)) else {
+            return;
+        };
         match self.search.probes.get(&id).cloned() {
             Some(Some(probe)) => {
                 let work =
                     self.check_address(&probe).and_then(|()| call::prepare_operation(&self.options.ocf_root, &probe));
-                work.into_iter()
-                    .for_each(|it| self.start_invocation(now, probe.clone(), InvocationPurpose::Search, it, out));
+                if let Ok(work) = work {
+                    self.start_invocation(now, probe, purpose, work, out);
+                }
             }
             Some(None) => {
                 self.search.probes.remove(&id);
@@ -135,12 +181,19 @@ impl Executor {
 
     /// Returns the time of the next check. The search uses at most one invocation slot, and only a free one.
     pub(super) fn search_deadline(&self) -> Option<Instant> {
-        let is_searching = || self.running.values().any(|it| matches!(it.purpose, InvocationPurpose::Search));
+        let is_searching = || self.running.values().any(|it| matches!(it.purpose, InvocationPurpose::Search { .. }));
         self.search.due.filter(|_| self.running.len() < self.slots() && !is_searching())
     }
 
-    /// Requests a probe if a check has found its service started or stopped, or a container engine working again.
-    pub(super) fn finish_search(&self, probe: &Operation, outcome: Outcome, out: &mut Vec<Output>) {
+    /// Requests a probe if a check has found its service started or stopped, or the node able to run it again. That it
+    /// is unable counts only after a change of the host: an agent may also miss a program during an update.
+    pub(super) fn finish_search(
+        &self,
+        probe: &Operation,
+        (outcome, lacks_link): (Outcome, bool),
+        is_hastened: bool,
+        out: &mut Vec<Output>,
+    ) {
         let is_container = matches!(probe.agent, AgentRef::Service(Service::Container(_)));
         let last = self.search.outcomes.get(&probe.resource).copied().unwrap_or(Outcome::NotRunning);
         let why = match outcome {
@@ -149,7 +202,9 @@ impl Executor {
             _ if outcome.is_running() || outcome == Outcome::FailedPromoted => {
                 "it runs, but the cluster has not started it"
             }
-            Outcome::NotRunning if is_container && last.is_agent_error() => "the node can run it now",
+            Outcome::NotRunning if (is_container || is_hastened) && last.is_agent_error() => "the node can run it now",
+            Outcome::NotRunning if lacks_link != self.search.lacks_link(&probe.resource) => "its link has changed",
+            Outcome::NotInstalled if is_hastened => "the node cannot run it now",
             _ => return,
         };
         out.push(request_probe(probe.resource.clone(), outcome, why));

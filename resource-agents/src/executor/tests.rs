@@ -27,6 +27,7 @@ impl Scenario {
     fn step(&mut self, input: Input) -> Vec<String> {
         for output in self.executor.step(self.now, input) {
             self.log.push(match output {
+                Output::Start { id, invocation } if invocation.program.ends_with("sh") => format!("check {}", id.0),
                 Output::Start { id, invocation } => {
                     let words = &invocation.env["OCF_RESOURCE_INSTANCE"];
                     format!("start {} {words} {}", id.0, invocation.args[0])
@@ -82,6 +83,7 @@ fn operation(resource: &str, name: OperationName, interval: Option<Duration>) ->
         last_seen: Default::default(),
         stop_policy: Default::default(),
         tolerated_failures: None,
+        check: None,
         extra_run: None,
         meta: BTreeMap::new(),
     }
@@ -813,4 +815,41 @@ fn the_rate_of_the_search_has_a_limit() {
         }
         assert_eq!(count, checks, "{services} services in three minutes");
     }
+}
+
+fn checked(operation: Operation) -> Operation {
+    Operation { check: Some(crate::HealthCheck { line: "ping".to_owned(), timeout: SECOND }), ..operation }
+}
+
+#[test]
+fn a_start_repeats_its_check_until_it_succeeds_or_its_time_is_up() {
+    for succeeds in [true, false] {
+        let mut scenario = Scenario::new(4);
+        scenario.perform(1, checked(start("web")));
+        assert_eq!(scenario.exits(1, 0), ["check 2"]);
+        assert_eq!(scenario.perform(2, stop("web")), [""; 0]);
+        for (id, pause) in (2..).zip([50, 100, 200, 400]) {
+            assert_eq!(scenario.exits(id, 1), [""; 0]);
+            assert_eq!(scenario.sleep(Duration::from_millis(pause)), [format!("check {}", id + 1)]);
+        }
+        let report = if succeeds { "report 1 web start ok" } else { "report 1 web start timed out" };
+        assert_eq!(scenario.exits(6, i32::from(!succeeds)), [report, "start 7 web stop"]);
+    }
+}
+
+#[test]
+fn a_monitor_runs_its_check_only_for_a_service_that_runs() {
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, checked(Operation { expect: Outcome::Promoted, ..monitor("web") }));
+    assert_eq!(scenario.exits(1, 8), ["check 2"]);
+    assert_eq!(scenario.exits(2, 0), ["report 1 web monitor promoted"]);
+    scenario.sleep(INTERVAL);
+    assert_eq!(scenario.exits(3, 8), ["check 4"]);
+    assert_eq!(scenario.exits(4, 7), ["report - web monitor error"], "a failed check does not show an end");
+    scenario.sleep(INTERVAL);
+    assert_eq!(scenario.exits(5, 7), ["report - web monitor not running"]);
+    scenario.sleep(INTERVAL);
+    assert_eq!(scenario.exits(6, 8), ["check 7"]);
+    assert_eq!(scenario.perform(2, stop("web")), ["kill 7"]);
+    assert_eq!(scenario.done(7, Exit::Cancelled), ["start 8 web stop"]);
 }

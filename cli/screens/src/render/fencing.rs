@@ -28,7 +28,13 @@ pub fn format_readiness(nodes: &[Readiness], clock: &Clock, paint: Paint) -> Str
                 let is_shown = answers.iter().any(|answer| answer.check.result.is_err());
                 out.extend(problem.as_ref().filter(|_| !is_shown).map(|why| wrap("    problem: ", why)));
                 for DeviceAnswer { check, wall_ms, .. } in answers {
-                    let when = format!("{} in {}", clock.ago(*wall_ms), format_span(check.elapsed));
+                    // Members report a regular check only if its result has changed.
+                    let (took, ago) = (format_span(check.elapsed), clock.ago(*wall_ms));
+                    let when = if check.is_attempt {
+                        format!("{ago} in {took}")
+                    } else {
+                        format!("in {took}; last change {ago}")
+                    };
                     let words = match &check.result {
                         Ok(()) if *uses_watchdog => format!("armed, reset not checked ({when})"),
                         Ok(()) => format!("{} ({when})", paint.text(Style::Good, "works")),

@@ -73,6 +73,7 @@ fn resource(name: &str, group: Option<&str>, state: ResourceCondition, nodes: &[
         instances: nodes
             .iter()
             .map(|name| InstanceSummary {
+                unreachable: false,
                 min_healthy_ms: 0,
                 replication: None,
                 node: node(name),

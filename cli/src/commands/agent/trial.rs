@@ -92,6 +92,7 @@ fn run_operation(
         last_seen: Default::default(),
         stop_policy: Default::default(),
         tolerated_failures: None,
+        check: None,
         extra_run: None,
         meta: BTreeMap::new(),
     };

@@ -241,8 +241,10 @@ fn read_primitive(
         true => (None, agent::read_template(fields, report)),
         false => (fields.text("template"), Some(agent::read(id, fields, file, report))),
     };
+    let has_check = fields.supports("check") && agent.as_ref().is_some_and(|it| it.has_separate_check());
     Resource {
         id: id.to_owned(),
+        check: has_check.then(|| fields.string("check")).flatten(),
         kind: ResourceKind::Primitive(agent),
         template: template.map(|text| text.value.to_owned()),
         meta: read_meta(id, fields, spots, report),

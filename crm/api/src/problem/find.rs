@@ -101,8 +101,9 @@ fn explains(summary: &Summary, draft: &Draft<'_>, risk: &Risk, service: Option<&
         (None, _) if *kind == ProblemKind::NoQuorum => {
             summary.dc.is_none() && risk.kind == ProblemKind::Disk && risk.subject == *subject
         }
+        // An outage explains a late run. A failed one stays a problem until a run succeeds.
         (None, Topic::Job(name)) => {
-            let job = summary.jobs.iter().find(|it| it.name == *name);
+            let job = summary.jobs.iter().find(|it| it.name == *name && !it.has_failed());
             job.is_some_and(|job| draft.parts.iter().any(|it| is_down(it) && it.has_name(&job.with)))
         }
         // A device that was wrong about a node is the reason why that one cannot be fenced.

@@ -31,6 +31,9 @@ pub struct InstanceSummary {
     /// `true` if the instance is unmanaged and has no monitor, as in maintenance mode. Its state may be old.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unmonitored: bool,
+    /// `true` if no client reaches the instance, because its node has no link for its address.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unreachable: bool,
     /// Role and lag, if the agent reports them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replication: Option<Replication>,

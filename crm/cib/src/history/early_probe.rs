@@ -3,15 +3,17 @@
 //! when these prerequisites run on the node, and at the latest before the start there. The second result counts.
 
 use crate::{Activity, ChangeNews, Cib, Definitions, History, is_manual_order};
+use api::image::missing_image;
+use api::problem::{ProblemKind, Topic};
 use config::written::ResourceKind;
-use config::{NodeId, OrderAction, OrderKind, ResourceId};
+use config::{AgentRef, NodeId, OrderAction, OrderKind, ResourceId, Service};
 use membership::Incarnation;
 use resource_agents::{ActionReport, Outcome};
 use std::collections::BTreeSet;
 
 impl Definitions {
     /// Returns the primitives that start directly before a resource, because of its group or an order.
-    fn predecessors(&self, id: &ResourceId) -> Vec<ResourceId> {
+    pub fn predecessors(&self, id: &ResourceId) -> Vec<ResourceId> {
         let around = self.enclosing_chain(id.base_name());
         let is_own = |name: &String| around.iter().flat_map(|it| self.names_of(it)).any(|it| it == name);
         let groups = around.iter().filter(|it| matches!(it.kind, ResourceKind::Group(_)));
@@ -52,6 +54,24 @@ impl Cib {
         true
     }
 
+    /// Returns `true` if a node has reported that it lacks the image, unit or OCF agent of a resource. Unlike a program,
+    /// no other resource provides these.
+    fn lacks_software(&self, node: &NodeId, id: &ResourceId) -> bool {
+        let (Some(status), Some((name, agent))) =
+            (self.status.nodes.get(node), self.config.resources.get_key_value(id.base_name()))
+        else {
+            return false;
+        };
+        let topic = Topic::from((name, node));
+        let is_reported =
+            || status.risks.iter().any(|it| it.kind == ProblemKind::Resource && *it.subject.topic() == topic);
+        self.has_one_copy_rules()
+            && match agent {
+                AgentRef::Ocf { .. } | AgentRef::Service(Service::Unit(_)) => is_reported(),
+                _ => missing_image(agent, &status.images).is_some(),
+            }
+    }
+
     /// Records the result of an early probe as "not running". Returns `None` for all other results.
     pub(super) fn record_early_probe(
         &mut self,
@@ -65,7 +85,7 @@ impl Cib {
         let id = has_failed.then(|| self.durable.service_names.resource_of(&report.resource))?;
         let history = self.history(node, &id).filter(|it| it.last_seen.is_stopped() && !it.may_run())?;
         let is_repetition = history.was_probed_early() && !report.order.is_some_and(is_manual_order);
-        if is_repetition || self.definitions.predecessors(&id).is_empty() {
+        if is_repetition || self.definitions.predecessors(&id).is_empty() || self.lacks_software(node, &id) {
             return None;
         }
         let stopped =

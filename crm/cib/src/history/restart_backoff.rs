@@ -199,6 +199,7 @@ mod tests {
             elapsed: Duration::ZERO,
             lacks_program: false,
             is_unproven: false,
+            lacks_link: false,
             queued: Default::default(),
             log: Vec::new(),
         }

@@ -78,11 +78,12 @@ fn find_avoided(facts: &Facts<'_>, places: &BTreeMap<Place, usize>) -> Vec<Avoid
         let place = (facts.top_level(part), failure.is_of_promotion.then_some(Role::Promoted));
         let is_shared = failure.is_of_promotion || facts[place.0].is_clone() && !facts[part].unique;
         let (resource, node) = (if is_shared { place.0 } else { part }, facts.node_named(&failure.node)?);
-        Some(Avoided { reason: Addition::Failing, resource, place, node, rank: failure.rank })
+        let reason = if failure.lacks_link { Addition::NoLink } else { Addition::Failing };
+        Some(Avoided { reason, resource, place, node, rank: failure.rank })
     }));
     for (resource, node) in &choices.chosen {
         let chosen = facts.resource_named(resource).map(|part| facts.top_level(part)).zip(facts.node_named(node));
-        avoided.retain(|it| Some((it.place.0, it.node)) != chosen);
+        avoided.retain(|it| Some((it.place.0, it.node)) != chosen || it.reason == Addition::NoLink);
     }
     avoided
 }

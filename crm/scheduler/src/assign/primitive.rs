@@ -162,7 +162,11 @@ impl Draft<'_> {
         let best = self.placed.best_node(self.scores.row(resource), current)?;
         let score = |node| self.scores[(resource, node)];
         let as_good = |&node: &NodeIx| score(node) >= score(best).max(0) && self.placed.is_usable(node);
-        let chosen = prefer.or(freest).filter(as_good).unwrap_or_else(|| self.prefer_current(resource, best, current));
+        let target = self.facts.situation.targets.get(self.facts[resource].id.as_str());
+        let must_move = || self.facts.clone_of(resource).is_none() && current.filter(as_good).is_none();
+        let target = target.and_then(|it| self.facts.node_named(it)).filter(|_| must_move());
+        let preferred = prefer.or(target.filter(as_good)).or(freest).filter(as_good);
+        let chosen = preferred.unwrap_or_else(|| self.prefer_current(resource, best, current));
         let usable = self.placed.is_usable(chosen);
         (usable && score(chosen) >= 0).then(|| (chosen, score(chosen)))
     }

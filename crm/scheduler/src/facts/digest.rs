@@ -144,12 +144,15 @@ fn current_texts<'f>(
     if interval_ms > 0 {
         let timeout_ms = timeout::timeout_ms(facts, resource, name, interval_ms);
         parameters.insert("CRM_meta_timeout".into(), timeout_ms.to_string().into());
-        // A running monitor gets another limit or PID file only with a new order.
+        // A running monitor gets another limit, PID file or check only with a new order.
         if let Some(limit) = facts[resource].meta.tolerated_failures {
             parameters.insert("CRM_meta_tolerated_failures".into(), limit.to_string().into());
         }
         if let Some(path) = &facts[resource].meta_attributes.pid_file {
             parameters.insert("CRM_meta_pid_file".into(), path.as_str().into());
+        }
+        if let Some(check) = facts[resource].written.and_then(|it| it.check.as_ref()) {
+            parameters.insert("CRM_meta_check".into(), check.as_str().into());
         }
     }
     parameters

@@ -9,11 +9,11 @@ pub struct LastChoices {
     pub unstable_nodes: Vec<String>,
     /// Nodes on which one service keeps failing.
     pub failures: Vec<RankedFailure>,
-    /// Resources with the nodes that an operator has chosen for them. That outweighs all ranks.
+    /// Resources with the nodes that an operator has chosen for them. That outweighs all but a missing link.
     pub chosen: Vec<(String, String)>,
 }
 
-/// Node on which a service keeps failing.
+/// Node on which a service keeps failing, or cannot be reached.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RankedFailure {
     /// Name of the primitive or instance.
@@ -22,6 +22,9 @@ pub struct RankedFailure {
     pub node: String,
     /// `true` if only the promoted role fails there.
     pub is_of_promotion: bool,
+    /// `true` if the service has not failed, but the node has no link for its address.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_link: bool,
     /// Rank among the last choices of the resource. The lowest one is used first.
     pub rank: u64,
 }

@@ -379,6 +379,7 @@ fn perform(runs: &mut bool, order: OrderId, operation: &Operation) -> ActionRepo
         elapsed: Duration::ZERO,
         lacks_program: false,
         is_unproven: false,
+        lacks_link: false,
         queued: Default::default(),
         log: Vec::new(),
     }

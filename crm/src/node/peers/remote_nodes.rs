@@ -521,6 +521,7 @@ impl RemoteNodes {
             notice.guards = Some(UnitGuards { units: own.unwrap_or_default(), is_lifted });
             notice.watchdog_check = status.and_then(|status| status.watchdog.clone());
             notice.images = status.map(|status| status.images.clone()).unwrap_or_default();
+            notice.pulls = cib.due_pulls(node);
             notice.needs_inventory =
                 cib.durable.inventory_due.contains(node) && cib.cluster().unknown_services(node).next().is_none();
             if has_left {

@@ -9,12 +9,12 @@ use crate::node::fence::daemon_grace::ExpectedReturns;
 use crate::shell::Moment;
 use crate::summary::cluster_risks;
 use api::event::EventKind;
-use api::image::FoundImages;
+use api::image::{FoundImages, changed_images, without_digests};
 use api::problem::{ProblemKind, Topic};
 use api::risk::{HostFault, HostProblem, Risk};
 use cib::{Activity, CibChange, Generation};
 use config::{NodeId, ResourceId, format_duration};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 /// Delay between a change and the comparison of the risks, so that passing conditions are not announced.
@@ -35,6 +35,8 @@ pub(crate) struct Risks {
     host: Vec<HostProblem>,
     /// Container images of this host.
     images: FoundImages,
+    /// `true` if the last report had their digests, which members of earlier releases would drop.
+    has_digests: bool,
     /// Last check of the watchdog.
     watchdog: Option<api::WatchdogCheck>,
     /// Reason why the arbiter cannot be reached.
@@ -106,18 +108,24 @@ impl Risks {
         member.moved = true;
     }
 
-    /// Handles the regular check of this host.
-    pub(crate) fn on_host_problems(&mut self, member: &mut Member, mut problems: Vec<HostProblem>) {
+    /// Handles the regular check of this host. Returns the services for which it has lost or got software.
+    pub(crate) fn on_host_problems(&mut self, member: &mut Member, mut problems: Vec<HostProblem>) -> Vec<ResourceId> {
         let is_active_unit = |problem: &HostProblem| matches!(problem.kind, HostFault::ActiveUnit(_));
         problems.retain(|problem| !is_active_unit(problem) || runs_only_elsewhere(member, &problem.resource));
-        self.host = problems;
-        member.moved = true;
+        let [before, now] = [&self.host, &problems].map(|all| {
+            BTreeSet::from_iter(all.iter().filter(|it| it.kind.describe_missing().is_some()).map(|it| &it.resource))
+        });
+        let names = &member.cib().durable.service_names;
+        let changed = before.symmetric_difference(&now).map(|it| names.service_of(it)).collect();
+        (self.host, member.moved) = (problems, true);
+        changed
     }
 
-    /// Handles a change of the images, which are part of the next report.
-    pub(crate) fn on_images(&mut self, member: &mut Member, images: FoundImages) {
-        (self.images, self.reported) = (images, None);
-        member.moved = true;
+    /// Handles a change of the images, which are part of the next report. Returns those that were lost or have arrived.
+    pub(crate) fn on_images(&mut self, member: &mut Member, images: FoundImages) -> Vec<String> {
+        let changed = changed_images(&self.images, &images);
+        (self.images, self.reported, member.moved) = (images, None, true);
+        changed
     }
 
     /// Handles a new result for the watchdog, which is part of the next report.
@@ -207,6 +215,9 @@ impl Risks {
     /// compare their clocks.
     pub(crate) fn report(&mut self, member: &mut Member, now: Moment, own: Vec<Risk>) {
         let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else { return };
+        if std::mem::replace(&mut self.has_digests, member.cib().has_one_copy_rules()) != self.has_digests {
+            self.reported = None;
+        }
         let known = member.cib().status.nodes.get(&member.me).is_some_and(|status| status.risks == own);
         let adjustment = signed(now.wall_ms) - signed(member.journal.steady_ms(now));
         let same_clock = self
@@ -219,6 +230,7 @@ impl Risks {
         self.sent = Some((view, own.clone()));
         let (node, incarnation) = (member.me.clone(), member.controller.incarnation());
         let (images, watchdog, wall_ms) = (self.images.clone(), self.watchdog.clone(), now.wall_ms);
+        let images = if self.has_digests { images } else { without_digests(images) };
         member.controller.submit_change(CibChange::Risks { node, incarnation, risks: own, images, watchdog, wall_ms });
     }
 

@@ -258,3 +258,25 @@ fn a_probe_finds_again_that_a_node_lacks_the_software() {
     let preview = foresee(&mut cluster, ControlRequest::Cleanup { resource: None, node: None });
     assert!(!preview.actions.is_empty() && interrupted(&preview).is_empty(), "{preview:#?}");
 }
+
+#[test]
+fn a_new_plan_keeps_the_previewed_node_among_equal_ones() {
+    let mut cluster = Cluster::idle(THREE, &format!("{}{}", service("slow"), service("quick")));
+    for (name, to) in [("slow", "gamma"), ("quick", "gamma")] {
+        cluster.ask("alpha", move_to(name, to));
+        cluster.settle();
+    }
+    let resources = format!("{}{}prefer = {{ alpha = 1 }}\n", service("slow"), service("quick"));
+    cluster.ask("alpha", super::cluster::apply(&file(THREE, &resources)));
+    cluster.settle();
+    cluster.hanging.insert("stop slow on gamma".to_owned());
+    cluster.ask("alpha", node_mode("gamma", Some(config::NodeMode::Standby)));
+    cluster.settle();
+    assert_eq!(cluster.place("quick").as_deref(), Some("alpha"), "{}", cluster.last_events(40));
+    // Now beta has fewer resources than alpha, which the first plan has chosen by its name.
+    cluster.ask("alpha", target_role("quick", TargetRole::Started));
+    cluster.settle();
+    cluster.hanging.clear();
+    cluster.settle();
+    assert_eq!(cluster.place("slow").as_deref(), Some("alpha"), "{}", cluster.last_events(40));
+}

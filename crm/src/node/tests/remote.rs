@@ -798,6 +798,7 @@ fn another_image_on_a_remote_node_is_a_risk_until_it_is_replaced() {
     assert!(cluster.remote.hosts[&node("far")].machine.image_names().contains_key("shop"));
     let images = |id: &str| {
         FoundImages::from([FoundImage {
+            digest: None,
             volumes: [].into(),
             name: "shop".into(),
             id: id.into(),

@@ -19,7 +19,13 @@ pub(in crate::planning) fn rank_nodes(cib: &Cib) -> LastChoices {
         let next_ms = last.setbacks.last_wall_ms.saturating_add(config::to_millis(last.retry_delay()));
         let rank = if history.setbacks.is_return_due(rounds, next_ms) { history.last_call() } else { u64::MAX };
         let is_of_promotion = role == Role::Promoted;
-        Some(RankedFailure { resource: id.to_string(), node: node.to_string(), is_of_promotion, rank })
+        Some(RankedFailure {
+            resource: id.to_string(),
+            node: node.to_string(),
+            is_of_promotion,
+            lacks_link: false,
+            rank,
+        })
     });
     LastChoices {
         unstable_nodes: unstable.iter().map(ToString::to_string).collect(),

@@ -6,20 +6,20 @@
 //! Network managers share the interface. So a start waits for the network, and a monitor adds an address again that
 //! another program has removed. A probe changes nothing.
 
+use super::interfaces::{LINK_DELAY, Links, find_interface, find_location, list_interfaces};
 use super::neighbours::Neighbours;
 use super::{NetworkManager, ServiceOptions, SharedState, Verdict, lock, ok, program_directories};
 use crate::process::{RunnerOptions, run};
 use config::{Address, Config, ResourceId, Service, ServiceAddress};
 use futures_util::future::join_all;
 use futures_util::{StreamExt, TryStreamExt};
-use pnet_datalink::NetworkInterface;
 use resource_agents::{
-    AddressLocation, Exit, Interface, Invocation, Outcome, ServiceAction, ServiceTask, is_host_address, locate_address,
+    AddressLocation, Exit, Interface, Invocation, Outcome, ServiceAction, ServiceTask, is_host_address,
 };
 use rtnetlink::packet_core::{NetlinkMessage, NetlinkPayload};
 use rtnetlink::packet_route::RouteNetlinkMessage;
 use rtnetlink::packet_route::address::{AddressAttribute, AddressFlags, AddressHeaderFlags, AddressMessage, CacheInfo};
-use rtnetlink::packet_route::link::LinkAttribute;
+use rtnetlink::packet_route::link::{LinkAttribute, LinkFlags, LinkMessage};
 use rtnetlink::packet_route::route::{RouteProtocol, RouteScope, RouteType};
 use rtnetlink::{Handle, MulticastGroup, RouteMessageBuilder, new_multicast_connection};
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,12 +32,15 @@ use std::time::Duration;
 use tokio::net::lookup_host;
 use tokio::sync::{mpsc, watch};
 use tokio::task::AbortHandle;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 /// Pauses before the announcements of an address. The first announcement may get lost, and a switch may not forward
 /// anything before it has learnt about the port.
 const ANNOUNCEMENT_PAUSES: [Duration; 4] =
     [Duration::ZERO, Duration::from_millis(200), Duration::from_secs(1), Duration::from_secs(3)];
+
+/// Pause before a further announcement, if the last one has failed.
+const ANNOUNCEMENT_RETRY: Duration = Duration::from_secs(3);
 
 /// Time limit for resolving the name of a node.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
@@ -73,6 +76,15 @@ struct ActiveAddress {
     restores: Vec<Instant>,
     /// Start of the wait for the host's own address.
     waits_since: Option<Instant>,
+    /// Reason why the last announcement has failed.
+    unannounced: Option<String>,
+}
+
+impl ActiveAddress {
+    fn new(resource: &ResourceId, location: AddressLocation) -> ActiveAddress {
+        let (shares_network, restores, waits_since, unannounced) = Default::default();
+        ActiveAddress { resource: resource.clone(), location, shares_network, restores, waits_since, unannounced }
+    }
 }
 
 /// Records of the addresses that the cluster has added to this host: one empty file per address. The directory outlives
@@ -107,6 +119,7 @@ type WatchedAddresses = Arc<Mutex<BTreeMap<IpAddr, ActiveAddress>>>;
 /// Service addresses of this node.
 pub(super) struct Addresses {
     watched: WatchedAddresses,
+    pub(super) links: Arc<Links>,
     changed: mpsc::UnboundedSender<ResourceId>,
     link: tokio::sync::Mutex<Option<Handle>>,
     /// Reports each change of a link or an address.
@@ -123,6 +136,7 @@ impl Addresses {
     pub(super) fn new(changed: mpsc::UnboundedSender<ResourceId>, options: &ServiceOptions) -> Addresses {
         Addresses {
             watched: Arc::default(),
+            links: Arc::default(),
             changed,
             link: tokio::sync::Mutex::default(),
             network: watch::Sender::new(()),
@@ -143,12 +157,11 @@ impl Addresses {
     /// Returns `true` if an active address belongs to this host. The cluster file cannot contain such an address, but
     /// it may have the name of a node instead of its address, and hosts have other addresses too.
     async fn belongs_to_host(&self, ip: IpAddr) -> bool {
-        let interfaces = pnet_datalink::interfaces();
-        if find_interface(&interfaces, ip).is_none() {
+        if find_interface(ip).is_none() {
             return false;
         }
         let added = self.added.read();
-        is_host_address(ip, &convert_interfaces(&interfaces), &added)
+        is_host_address(ip, &list_interfaces(), &added)
             || !added.contains(&ip) && self.node_addresses().await.contains(&ip)
     }
 
@@ -209,9 +222,13 @@ impl Addresses {
         let (connection, new, mut messages) = new_multicast_connection(&groups)?;
         tokio::spawn(connection);
         let (watched, changed, network) = (self.watched.clone(), self.changed.clone(), self.network.clone());
+        let links = self.links.clone();
         tokio::spawn(async move {
             while let Some((message, _)) = messages.next().await {
                 network.send_replace(());
+                if let NetlinkPayload::InnerMessage(RouteNetlinkMessage::NewLink(link)) = &message.payload {
+                    report_link(&links, link, &changed);
+                }
                 for resource in affected_resources(&lock(&watched), &message) {
                     // Sending fails only while the daemon is shutting down.
                     let _ = changed.send(resource);
@@ -272,13 +289,14 @@ impl Addresses {
         link: &Handle,
         resource: &ResourceId,
         ip: IpAddr,
-        interface: NetworkInterface,
+        interface: Interface,
         prefix: u8,
     ) -> Result<Verdict, rtnetlink::Error> {
         let (index, name) = (interface.index, interface.name.clone());
-        let has_route = convert_interface(&interface).has_wider_network(ip, prefix, &self.added.read());
+        let has_route = interface.has_wider_network(ip, prefix, &self.added.read());
+        let used = interface.clone();
         let asked = SharedState::run_blocking(move || {
-            let mut neighbours = Neighbours::open(&interface)?;
+            let mut neighbours = Neighbours::open(&used)?;
             let holder = neighbours.as_mut().map_or(Ok(None), |neighbours| neighbours.find_holder(ip));
             io::Result::Ok((neighbours, holder))
         });
@@ -292,7 +310,7 @@ impl Addresses {
                 neighbours
             }
             Err(error) => {
-                tracing::warn!("cannot check whether {ip} is in use on {name}, nor announce it: {error}");
+                tracing::warn!("cannot check whether {ip} is in use on {name}: {error}");
                 None
             }
         };
@@ -302,25 +320,16 @@ impl Addresses {
             return Ok((Outcome::Error, format!("cannot record that {ip} is a service address: {error}")));
         }
         let location = AddressLocation { interface: name.clone(), prefix };
-        let active = ActiveAddress {
-            resource: resource.clone(),
-            location,
-            shares_network: false,
-            restores: Vec::new(),
-            waits_since: None,
-        };
-        lock(&self.watched).entry(ip).or_insert(active);
+        lock(&self.watched).entry(ip).or_insert(ActiveAddress::new(resource, location));
         add_address(link, index, ip, prefix, has_route).await?;
         self.check(resource, ip);
-        if let Some(neighbours) = neighbours {
-            tokio::spawn(announce(self.watched.clone(), name, neighbours, ip));
-        }
+        tokio::spawn(announce((self.watched.clone(), self.changed.clone()), interface, neighbours, ip));
         Ok(ok())
     }
 
     async fn stop(&self, link: &Handle, ip: IpAddr) -> Result<Verdict, rtnetlink::Error> {
         lock(&self.watched).remove(&ip);
-        let used = find_interface(&pnet_datalink::interfaces(), ip).cloned();
+        let used = find_interface(ip);
         // A client that waits for a reply would not notice the move. The kernel sends an IPv4 reset only from its own
         // address. Without the local route, the address accepts no new connections meanwhile.
         if let (IpAddr::V4(address), Some(_)) = (ip, &used) {
@@ -335,7 +344,7 @@ impl Addresses {
         }
         // If another host has the address too, as after a pause of this one, neighbours may have learnt the wrong one.
         tokio::spawn(SharedState::run_blocking(move || Neighbours::open(&used?).ok()??.refer_to_holder(ip).ok()));
-        Ok(match find_interface(&pnet_datalink::interfaces(), ip) {
+        Ok(match find_interface(ip) {
             None => {
                 self.added.remove(ip);
                 ok()
@@ -356,17 +365,18 @@ impl Addresses {
 
     /// Returns the state of an address if this host has it, and watches it from now on.
     fn check(&self, resource: &ResourceId, ip: IpAddr) -> Option<Verdict> {
-        let interface = convert_interface(find_interface(&pnet_datalink::interfaces(), ip)?);
+        let interface = find_interface(ip)?;
         let &(_, prefix) = interface.addresses.iter().find(|it| it.0 == ip)?;
         let mut watched = lock(&self.watched);
-        let (shared, restores) = watched.remove(&ip).map(|it| (it.shares_network, it.restores)).unwrap_or_default();
-        let shares_network = shared || interface.has_own_address(ip, &self.added.read());
         let location = AddressLocation { interface: interface.name.clone(), prefix };
-        watched.insert(
-            ip,
-            ActiveAddress { resource: resource.clone(), location, shares_network, restores, waits_since: None },
-        );
-        Some(if interface.has_link { ok() } else { unreachable(ip, &format!("{} has no link", interface.name)) })
+        let active = watched.entry(ip).or_insert_with(|| ActiveAddress::new(resource, location.clone()));
+        active.shares_network |= interface.has_own_address(ip, &self.added.read());
+        (active.resource, active.location, active.waits_since) = (resource.clone(), location, None);
+        Some(match &active.unannounced {
+            _ if !interface.has_link => unreachable(ip, &format!("{} has no link", interface.name)),
+            Some(why) => (Outcome::Degraded, why.clone()),
+            None => ok(),
+        })
     }
 
     /// Checks an address that should be active, and repairs what other programs have changed.
@@ -387,15 +397,20 @@ impl Addresses {
             tracing::warn!("cannot record that {ip} is a service address: {error}");
         }
         let address = ServiceAddress { ip, prefix: Some(prefix), interface: Some(name.clone()) };
-        let (interface, state) = match find_location(&address) {
-            Ok((it, _)) => (it.clone(), convert_interface(&it)),
+        let mut network = self.network.subscribe();
+        let interface = match find_location(&address) {
+            Ok((it, _)) => it,
             Err(why) => {
                 lock(&self.watched).entry(ip).and_modify(|it| it.waits_since = None);
+                let until = self.links.end_of_delay(&name).min(Instant::now() + task.timeout / 2);
+                if timeout_at(until, network.wait_for(|()| find_location(&address).is_ok())).await.is_ok() {
+                    return Box::pin(self.monitor(link, task, ip)).await;
+                }
                 return Ok(unreachable(ip, &why));
             }
         };
         if let Some(verdict) = found {
-            if added.contains(&ip) && state.hides_own_address(ip, prefix, &added) && keep_secondaries(ip, &name) {
+            if added.contains(&ip) && interface.hides_own_address(ip, prefix, &added) && keep_secondaries(ip, &name) {
                 tracing::info!(
                     "{ip} has become the source address of {name}, and is added again behind the host's own"
                 );
@@ -408,7 +423,7 @@ impl Addresses {
         }
         let manager = NetworkManager::of_address(&address).map(|(_, it)| format!(", probably {}", it.name));
         let cause = format!("{ip} was removed from {name} by another program{}", manager.unwrap_or_default());
-        if active.shares_network && !state.has_own_address(ip, &added) {
+        if active.shares_network && !interface.has_own_address(ip, &added) {
             let since = active.waits_since.unwrap_or_else(Instant::now);
             if since.elapsed() >= OWN_ADDRESS_TIMEOUT {
                 return Ok(self.give_up(ip, format!("{cause}, and the host's own address does not return")));
@@ -440,13 +455,6 @@ impl Addresses {
 
 fn unreachable(ip: IpAddr, why: &str) -> Verdict {
     (Outcome::Degraded, format!("{why}, so {ip} is unreachable"))
-}
-
-/// Returns the interface and the prefix length with which an address can be added now, or the reason against it.
-pub(super) fn find_location(address: &ServiceAddress) -> Result<(NetworkInterface, u8), String> {
-    let interfaces = pnet_datalink::interfaces();
-    let AddressLocation { interface, prefix } = locate_address(address, &convert_interfaces(&interfaces))?;
-    Ok((interfaces.into_iter().find(|it| it.name == interface).expect("it was chosen from these"), prefix))
 }
 
 /// Waits until an address can be added. If the link was missing, the network manager may add its addresses first.
@@ -494,30 +502,11 @@ async fn remove_address(link: &Handle, ip: IpAddr) -> Result<(), rtnetlink::Erro
     for message in here {
         match link.address().del(message).execute().await {
             // Another program was faster.
-            Err(_) if find_interface(&pnet_datalink::interfaces(), ip).is_none() => {}
+            Err(_) if find_interface(ip).is_none() => {}
             result => result?,
         }
     }
     Ok(())
-}
-
-/// Returns the interface that has an address.
-fn find_interface(interfaces: &[NetworkInterface], ip: IpAddr) -> Option<&NetworkInterface> {
-    interfaces.iter().find(|interface| interface.ips.iter().any(|network| network.ip() == ip))
-}
-
-fn convert_interfaces(interfaces: &[NetworkInterface]) -> Vec<Interface> {
-    interfaces.iter().map(convert_interface).collect()
-}
-
-fn convert_interface(it: &NetworkInterface) -> Interface {
-    Interface {
-        name: it.name.clone(),
-        is_up: it.is_up(),
-        has_link: it.is_loopback() || it.is_up() && it.is_lower_up(),
-        is_loopback: it.is_loopback(),
-        addresses: it.ips.iter().map(|network| (network.ip(), network.prefix())).collect(),
-    }
 }
 
 /// Returns the resources that a message from the kernel may affect.
@@ -547,21 +536,51 @@ fn affected_resources(
     watched.iter().filter(|(ip, used)| is_affected(ip, used)).map(|(_, used)| used.resource.clone()).collect()
 }
 
-/// Announces an address to the neighbours, as long as it is active on this node.
-async fn announce(watched: WatchedAddresses, interface: String, mut neighbours: Neighbours, ip: IpAddr) {
-    for pause in ANNOUNCEMENT_PAUSES {
+/// Reports the resources of an interface that has changed, also those that do not run here.
+fn report_link(links: &Links, link: &LinkMessage, changed: &mpsc::UnboundedSender<ResourceId>) {
+    let has_link = link.header.flags.contains(LinkFlags::Up | LinkFlags::LowerUp);
+    let name =
+        link.attributes.iter().find_map(|it| if let LinkAttribute::IfName(name) = it { Some(name) } else { None });
+    for resource in name.map(|name| links.on_change(name, has_link)).unwrap_or_default() {
+        let changed = changed.clone();
+        tokio::spawn(async move {
+            sleep(if has_link { LINK_DELAY } else { Duration::ZERO }).await;
+            // Sending fails only while the daemon is shutting down.
+            let _ = changed.send(resource);
+        });
+    }
+}
+
+/// Announces an address to the neighbours, as long as it is active on this node. After a failure it tries again.
+async fn announce(
+    (watched, changed): (WatchedAddresses, mpsc::UnboundedSender<ResourceId>),
+    interface: Interface,
+    mut neighbours: Option<Neighbours>,
+    ip: IpAddr,
+) {
+    let (mut pauses, mut has_failed) = (ANNOUNCEMENT_PAUSES.into_iter(), false);
+    while let Some(pause) = pauses.next().or(has_failed.then_some(ANNOUNCEMENT_RETRY)) {
         sleep(pause).await;
-        if lock(&watched).get(&ip).is_none_or(|it| it.location.interface != interface) {
+        if lock(&watched).get(&ip).is_none_or(|it| it.location.interface != interface.name) {
             break;
         }
+        let used = interface.clone();
         let announced;
         (neighbours, announced) = SharedState::run_blocking(move || {
-            let announced = neighbours.announce(ip);
-            (neighbours, announced)
+            match neighbours.map_or_else(|| Neighbours::open(&used), |it| Ok(Some(it))) {
+                Ok(Some(mut it)) => it.announce(ip).map_or_else(|error| (None, Err(error)), |()| (Some(it), Ok(()))),
+                other => (None, other.map(drop)),
+            }
         })
         .await;
-        if let Err(error) = announced {
-            tracing::warn!("cannot announce {ip} on {interface}: {error}");
+        let why = announced
+            .err()
+            .map(|it| format!("clients may not find {ip}, because {} cannot announce it: {it}", interface.name));
+        has_failed = why.is_some();
+        if let Some(active) = lock(&watched).get_mut(&ip).filter(|it| it.unannounced != why) {
+            active.unannounced = why;
+            // Sending fails only while the daemon is shutting down.
+            let _ = changed.send(active.resource.clone());
         }
     }
     SharedState::run_blocking(move || drop(neighbours)).await;

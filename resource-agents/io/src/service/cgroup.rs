@@ -129,6 +129,11 @@ impl ServiceGroup {
         self.scope_leaders().filter(|it| scopes.insert(it.read("cgroup"))).for_each(order_scopes);
     }
 
+    /// Lets processes continue that were stopped by a signal, so that they can end in order.
+    pub(crate) fn resume(&self) {
+        self.find_members().into_iter().for_each(|it| it.signal(Signal::SIGCONT));
+    }
+
     /// Prepares the stop of the containers of the group, and records its processes.
     pub(crate) fn release_scopes(&self) {
         self.scope_leaders().filter(|it| is_container(*it)).for_each(release_scopes);
@@ -190,6 +195,7 @@ impl ServiceGroup {
     pub(crate) async fn end_all(&self, time_limit: Duration) -> Result<(), String> {
         self.record_docker_containers().await;
         self.release_scopes();
+        self.resume();
         let containers: Vec<_> = self.scope_leaders().filter(|it| is_container(*it)).collect();
         // A monitor process would pass the signal on before the engine has noted the stop.
         let monitors = containers.iter().filter_map(|it| it.parent()).filter(|it| it.executes("conmon"));

@@ -3,9 +3,11 @@
 
 mod agent;
 pub(super) mod docker_wrapper;
+mod flows;
 pub(super) mod health;
 mod network;
 mod parts;
+pub(super) mod ports;
 pub(super) mod scope;
 mod secret;
 pub(super) mod volume;
@@ -144,7 +146,8 @@ impl SharedState {
         }
         let deletion =
             OptionFuture::from(has_secrets.then(|| self.delete_specification(resource, container, task.timeout)));
-        let (state, _) = tokio::join!(self.inspect(task, container, task.timeout), deletion);
+        let (state, ..) =
+            tokio::join!(self.inspect(task, container, task.timeout), deletion, flows::forget_flows(container));
         if !crate::journal::exists() && !resource_agents::has_own_log_driver(container) {
             let main = state.as_ref().ok().and_then(|it| it.as_ref()?.main);
             tokio::spawn(self.clone().copy_output(resource.clone(), container.engine, main));
@@ -188,6 +191,7 @@ impl SharedState {
             Err(verdict) => return verdict,
         };
         known.into_iter().for_each(release_scopes);
+        known.into_iter().filter(|it| it.is_alive()).for_each(|it| it.signal(Signal::SIGCONT));
         // A program that ignores SIGTERM uses all of this time.
         let extra_time =
             if known.is_some_and(ProcessIdentity::handles_sigterm) { task.extra_time } else { Duration::ZERO };
@@ -282,7 +286,8 @@ impl SharedState {
             })?,
         };
         self.watch_process(resource, main);
-        if is_frozen(main.pid) { Err((Outcome::Error, "the container is paused".to_owned())) } else { Ok(main) }
+        let paused = is_frozen(main.pid).then(|| "the container is paused".to_owned());
+        paused.or(main.describe_suspension().await).map_or(Ok(main), |why| Err((Outcome::Error, why)))
     }
 
     /// Returns the main process of a container that its engine reports as running, and records it.
@@ -347,7 +352,10 @@ impl SharedState {
         limit: Duration,
     ) -> Result<Option<ContainerState>, Verdict> {
         const FORMAT: &str = "--format={{.State.Pid}} {{.State.ExitCode}} {{json .Config.Healthcheck}}";
-        let args = ["container", "inspect", FORMAT, &self.container_name(&task.resource)].map(str::to_owned).to_vec();
+        let shell = if container.engine == Engine::Docker { "\n{{json .Config.Shell}}" } else { "" };
+        let args = ["container", "inspect", &format!("{FORMAT}{shell}"), &self.container_name(&task.resource)]
+            .map(str::to_owned)
+            .to_vec();
         let finished = self.run_engine(container, &BTreeMap::new(), args, limit).await;
         if is_absent(&finished) {
             return Ok(None);

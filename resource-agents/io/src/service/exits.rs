@@ -40,8 +40,8 @@ const LISTING_TIMEOUT: Duration = Duration::from_millis(250);
 /// Path of the PID file of a resource, if it has one.
 type PidFile = Option<PathBuf>;
 
-/// PID file of a resource, and the task that watches its processes. Dropping the value ends the task.
-type Watch = (PidFile, JoinSet<()>);
+/// PID file of a resource, the task that watches its processes, and the main ones. Dropping the value ends the task.
+type Watch = (PidFile, JoinSet<()>, Vec<ProcessIdentity>);
 
 /// Watches the processes of all monitored resources of a node.
 #[derive(Clone, Debug)]
@@ -63,12 +63,21 @@ impl ExitWatcher {
 
     /// Begins to watch a resource, unless it is watched already. A monitor must follow: it finds earlier ends.
     pub(crate) async fn watch(&self, id: &ResourceId, file: &PidFile, open: impl FnOnce() -> Option<ServiceGroup>) {
-        let is_known = lock(&self.watches).get(id).is_some_and(|(known, _)| known == file);
+        let is_known = lock(&self.watches).get(id).is_some_and(|(known, ..)| known == file);
         let Some(group) = (!is_known).then(open).flatten() else { return };
         let (mut task, (listed, first_listing)) = (JoinSet::new(), oneshot::channel());
-        task.spawn(self.clone().follow(id.clone(), Arc::new((group, file.clone())), listed));
-        lock(&self.watches).insert(id.clone(), (file.clone(), task));
+        lock(&self.watches).entry(id.clone()).insert_entry({
+            task.spawn(self.clone().follow(id.clone(), Arc::new((group, file.clone())), listed));
+            (file.clone(), task, Vec::new())
+        });
         let _ = timeout(LISTING_TIMEOUT, first_listing).await;
+    }
+
+    /// Describes a main process of a resource that stays stopped: the one in its PID file, or one without a parent there.
+    pub(crate) async fn describe_suspension(&self, id: &ResourceId) -> Option<String> {
+        let mains = lock(&self.watches).get(id).map(|it| it.2.clone())?;
+        let all = mains.into_iter().filter(|it| it.is_alive()).map(ProcessIdentity::describe_suspension);
+        futures_util::future::join_all(all).await.into_iter().flatten().next()
     }
 
     /// Ends the watch of a resource whose processes are about to change on purpose.
@@ -86,6 +95,12 @@ impl ExitWatcher {
             if is_first && found.is_empty() && source.1.is_none() {
                 return;
             }
+            let is_main = |it: &&ProcessIdentity| {
+                found.first() == Some(*it) || it.parent().is_none_or(|parent| !found.contains(&parent))
+            };
+            lock(&self.watches)
+                .entry(id.clone())
+                .and_modify(|it| it.2 = found.iter().filter(is_main).copied().collect());
             let room = (MAX_WATCHED - watched.len()).min(if is_first { MAX_WATCHED } else { 1 });
             let is_new = |it: &&ProcessIdentity| (is_first || earlier.contains(*it)) && watched.insert(**it);
             for &process in found.iter().filter(is_new).take(room) {

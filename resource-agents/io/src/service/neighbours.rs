@@ -12,6 +12,7 @@ use pnet_packet::icmpv6::ndp::{
 use pnet_packet::icmpv6::{Icmpv6Packet, Icmpv6Types, MutableIcmpv6Packet, checksum};
 use pnet_packet::ip::IpNextHeaderProtocols;
 use pnet_packet::ipv6::{Ipv6Packet, MutableIpv6Packet};
+use resource_agents::{Interface, LinkLayer};
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::time::{Duration, Instant};
@@ -34,9 +35,15 @@ impl Neighbours {
     /// Opens a connection. Returns `None` for links without address resolution, such as tunnels.
     ///
     /// # Errors
-    /// Fails if this process may not send raw packets.
-    pub(super) fn open(interface: &NetworkInterface) -> io::Result<Option<Neighbours>> {
-        let Some(mac) = interface.mac.filter(|mac| *mac != MacAddr::zero()) else { return Ok(None) };
+    /// Fails if this process may not send raw packets, or if the link needs other ones.
+    pub(super) fn open(interface: &Interface) -> io::Result<Option<Neighbours>> {
+        let mac = match interface.link_layer {
+            LinkLayer::Ethernet(mac) => MacAddr::from(mac),
+            LinkLayer::Direct => return Ok(None),
+            LinkLayer::Unsupported => return Err(io::Error::other("it is not Ethernet; use ocf:heartbeat:IPaddr2")),
+        };
+        let (name, index, description, ips) = (interface.name.clone(), interface.index, String::new(), Vec::new());
+        let interface = &NetworkInterface { name, index, description, ips, mac: Some(mac), flags: 0 };
         let config = Config { read_timeout: Some(REPLY_TIMEOUT / 4), promiscuous: false, ..Config::default() };
         Ok(match pnet_datalink::channel(interface, config)? {
             Channel::Ethernet(sender, receiver) => Some(Neighbours { mac, sender, receiver }),
@@ -49,25 +56,29 @@ impl Neighbours {
     /// # Errors
     /// Fails if the network cannot be used.
     pub(super) fn find_holder(&mut self, ip: IpAddr) -> io::Result<Option<MacAddr>> {
-        self.send(match ip {
+        // A switch may reply from its cache, but passes on a request for one host (RFC 9161).
+        self.probe(ip, None)?.map_or(Ok(None), |claimed| self.probe(ip, Some(claimed)))
+    }
+
+    /// Sends a request for an address to one host or to all. It reads all replies, so that none is left for the next.
+    fn probe(&mut self, ip: IpAddr, host: Option<MacAddr>) -> io::Result<Option<MacAddr>> {
+        let mut frame = match ip {
             // Without a sender address, the request does not change the ARP tables of other hosts.
             IpAddr::V4(ip) => arp_frame(self.mac, ArpOperations::Request, Ipv4Addr::UNSPECIFIED, ip),
             IpAddr::V6(ip) => solicitation_frame(self.mac, ip),
-        })?;
-        let until = Instant::now() + REPLY_TIMEOUT;
+        };
+        host.into_iter().for_each(|it| MutableEthernetPacket::new(&mut frame).expect(BUFFER_FITS).set_destination(it));
+        self.send(frame)?;
+        let (until, mut holder) = (Instant::now() + REPLY_TIMEOUT, None);
         while Instant::now() < until {
             match self.receiver.next() {
-                Ok(frame) => {
-                    if let Some(holder) = claiming_host(frame, ip).filter(|holder| *holder != self.mac) {
-                        return Ok(Some(holder));
-                    }
-                }
+                Ok(frame) => holder = claiming_host(frame, ip).filter(|it| *it != self.mac).or(holder),
                 // The end of any agent can interrupt the wait with a signal.
                 Err(error) if matches!(error.kind(), io::ErrorKind::TimedOut | io::ErrorKind::Interrupted) => {}
                 Err(error) => return Err(error),
             }
         }
-        Ok(None)
+        Ok(holder)
     }
 
     /// Announces that this node uses the address.

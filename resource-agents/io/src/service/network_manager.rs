@@ -35,7 +35,7 @@ impl NetworkManager {
     /// Returns the interface that this host would use for an address, and its manager, if it has a known one.
     #[must_use]
     pub fn of_address(address: &ServiceAddress) -> Option<(String, NetworkManager)> {
-        let (interface, _) = super::address::find_location(address).ok()?;
+        let (interface, _) = super::interfaces::find_location(address).ok()?;
         let manages = |it: &NetworkManager| {
             let state = fs::read_to_string(format!("{}/{}", it.directory, interface.index)).unwrap_or_default();
             state.lines().any(|line| line.starts_with(it.mark))

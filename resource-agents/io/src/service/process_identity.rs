@@ -13,6 +13,10 @@ use tokio::io::unix::AsyncFd;
 /// Start time of a process whose state could not be read. It matches any other.
 const UNKNOWN_START: u64 = u64::MAX;
 
+/// Number of times that a process must be seen stopped, and the pause before each.
+const SUSPENSION_SAMPLES: u32 = 30;
+const SAMPLE_PAUSE: Duration = Duration::from_millis(17);
+
 /// PID and start time of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ProcessIdentity {
@@ -75,6 +79,19 @@ impl ProcessIdentity {
         // An init process such as tini waits in `sigtimedwait`, which unblocks its signals for that time.
         !status.contains("\nState:\tT")
             && (masks.into_iter().any(has_sigterm) || self.read("wchan").contains("sigtimedwait"))
+    }
+
+    /// Describes a main process that stays stopped, as after SIGSTOP. Of a wrapper such as a shell, the only child
+    /// counts too, unless it belongs to a terminal. Programs such as `cpulimit` stop a process only briefly.
+    pub(crate) async fn describe_suspension(self) -> Option<String> {
+        let is_stopped = |pid| read_stat(pid).is_ok_and(|it| it.state == 'T' && (pid == self.pid || it.tty_nr == 0));
+        let only_child = Some(ProcessIdentity::child_pids(self.pid)).filter(|it| it.len() == 1).unwrap_or_default();
+        let pid = [self.pid].into_iter().chain(only_child).find(|pid| is_stopped(*pid))?;
+        for _ in 0..SUSPENSION_SAMPLES {
+            tokio::time::sleep(SAMPLE_PAUSE).await;
+            is_stopped(pid).then_some(())?;
+        }
+        Some(format!("its process {pid} was stopped by a signal such as SIGSTOP"))
     }
 
     /// Returns `true` if the file of the program has this name. Unlike the name of a process, the kernel sets it.

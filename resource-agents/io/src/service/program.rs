@@ -12,8 +12,7 @@ use crate::secret::Secrets;
 use crate::{journal, output_file};
 use config::{Program, ResourceId};
 use resource_agents::ocf::OWN_PROGRAM;
-use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, describe_output, redact};
-use std::collections::BTreeMap;
+use resource_agents::{Exit, Invocation, Outcome, ServiceTask, StartError, check_verdict, packaged_program};
 use std::io::{self, Write};
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
@@ -124,41 +123,34 @@ impl SharedState {
         let resource = &task.resource;
         let note = match self.notes.read(resource) {
             Ok(Some(note)) => note,
-            Ok(None) => return (Outcome::NotRunning, String::new()),
+            Ok(None) => {
+                return match packaged_program(&program.run)
+                    .filter(|it| task.is_probe && task.is_searched && !it.exists())
+                {
+                    Some(path) => (Outcome::NotInstalled, format!("{} is not installed", path.display())),
+                    None => (Outcome::NotRunning, String::new()),
+                };
+            }
             Err(verdict) => return verdict,
         };
         if let Some(main) = note.main.filter(|main| main.is_alive()) {
             self.watch_process(resource, main);
+            if let Some(why) = main.describe_suspension().await {
+                return (Outcome::Error, why);
+            }
             let Some(group) = &note.group else { return ok() };
             group.order_scopes().await;
             let Some(check) = &program.check else { return ok() };
             // The check belongs to the service, so that what it leaves running ends with the service.
-            let url = Invocation::check_url(check, task.timeout);
-            let check = as_program(resource, program, url.unwrap_or_else(|| Invocation::shell(check, task.timeout)));
+            let check = as_program(resource, program, Invocation::check(check, task.timeout));
             let finished = run_in(check, &group.context(&self.options.runner.env)).await;
-            return check_verdict(task, &finished, &program.env);
+            return check_verdict(&finished, &program.env);
         }
         let how = lock(&self.ends).get(resource).map_or_else(|| "the program ended".to_owned(), |end| end.how.clone());
         match note.group.and_then(|group| group.remaining()) {
             None => (Outcome::NotRunning, how),
             Some(left) => (Outcome::Error, format!("{how}; some of its processes are still running ({left})")),
         }
-    }
-}
-
-/// Returns the result of the check command of a service that is running.
-pub(super) fn check_verdict(
-    task: &ServiceTask,
-    finished: &InvocationResult,
-    env: &BTreeMap<String, String>,
-) -> Verdict {
-    let text = [&finished.stderr, &finished.stdout].into_iter().find_map(|it| describe_output(&redact(it, env)));
-    let text = text.map(|text| format!("; {text}")).unwrap_or_default();
-    match &finished.exit {
-        Exit::Code(0) => ok(),
-        Exit::Code(code) => (Outcome::Error, format!("running, but its check failed (exit code {code}){text}")),
-        Exit::TimedOut => (Outcome::TimedOut, format!("running, but its check timed out after {:.0?}", task.timeout)),
-        other => (Outcome::Error, format!("cannot run the check of the service: {other}{text}")),
     }
 }
 

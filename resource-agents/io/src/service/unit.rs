@@ -5,12 +5,14 @@
 //! action until the task times out.
 
 use super::container::scope::{find_containers, order_scopes, release_scopes, stop_containers};
+use super::process_identity::ProcessIdentity;
 use super::unit_name::{real_unit_name, stored_aliases};
 use super::unit_release::hold_path;
 use super::unit_settings::{SettingsChange, settings_path, write_settings};
 use super::{Verdict, guard, lock, ok, package_manager, systemctl};
 use config::ResourceId;
 use futures_util::StreamExt;
+use futures_util::future::OptionFuture;
 use resource_agents::{Outcome, ServiceAction, UnitGuards, UnitState};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,6 +31,7 @@ const SYSTEMD: &str = "org.freedesktop.systemd1";
 const MANAGER_PATH: &str = "/org/freedesktop/systemd1";
 const MANAGER_INTERFACE: &str = "org.freedesktop.systemd1.Manager";
 const UNIT_INTERFACE: &str = "org.freedesktop.systemd1.Unit";
+const SERVICE_INTERFACE: &str = "org.freedesktop.systemd1.Service";
 const PROPERTIES: &str = "org.freedesktop.DBus.Properties";
 
 /// Unit of this daemon (`packaging/pacelined.service`).
@@ -415,7 +418,11 @@ impl Units {
         let path: OwnedObjectPath = link.call_manager("LoadUnit", &unit).await?;
         if link.get_property(&path, UNIT_INTERFACE, "ActiveState").await?.as_str() == "active" {
             find_containers(&link.processes(unit).await.unwrap_or_default()).into_iter().for_each(order_scopes);
-            return Ok(self.note_active(&path, resource));
+            let suspension = OptionFuture::from(link.main_process(&path).await.map(|it| it.describe_suspension()));
+            return Ok(suspension
+                .await
+                .flatten()
+                .map_or_else(|| self.note_active(&path, resource), |why| (Outcome::Error, why)));
         }
         let mut news = watch::Sender::new(()).subscribe();
         loop {
@@ -563,6 +570,13 @@ impl SystemdConnection {
         Ok(value.try_into()?)
     }
 
+    /// Returns the main process of a service. Other units have none.
+    async fn main_process(&self, path: &OwnedObjectPath) -> Option<ProcessIdentity> {
+        let value: OwnedValue =
+            self.call(path.as_str(), PROPERTIES, "Get", &(SERVICE_INTERFACE, "MainPID")).await.ok()?;
+        ProcessIdentity::find(u32::try_from(value).ok()?.cast_signed())
+    }
+
     /// Returns the processes of a unit. A unit that systemd has not loaded has none.
     async fn processes(&self, id: &str) -> zbus::Result<BTreeSet<i32>> {
         let processes: zbus::Result<Vec<(String, u32, String)>> = self.call_manager("GetUnitProcesses", &id).await;
@@ -576,7 +590,7 @@ impl SystemdConnection {
 /// Returns the D-Bus interface with the `Result` of a unit.
 fn result_interface(id: &str) -> Option<&'static str> {
     Some(match id.rsplit_once('.')?.1 {
-        "service" => "org.freedesktop.systemd1.Service",
+        "service" => SERVICE_INTERFACE,
         "socket" => "org.freedesktop.systemd1.Socket",
         "mount" => "org.freedesktop.systemd1.Mount",
         "automount" => "org.freedesktop.systemd1.Automount",

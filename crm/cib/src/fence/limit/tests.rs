@@ -53,6 +53,7 @@ impl Scenario {
             elapsed: Duration::ZERO,
             lacks_program: false,
             is_unproven: false,
+            lacks_link: false,
             queued: Default::default(),
             log: Vec::new(),
         };

@@ -20,14 +20,14 @@ const CALL: &str = r#""$@" >/dev/null; code=$?; read -r score 2>/dev/null <"/dev
 impl SharedState {
     /// Writes the script for a new container, and returns the options that mount it.
     pub(in crate::service) fn prepare_agent(&self, resource: &ResourceId) -> io::Result<[String; 2]> {
-        let directory = self.options.directory.with_file_name("container-agents");
+        let directory = &self.options.scripts;
         let tool = directory.join(self.container_name(resource));
-        fs::create_dir_all(&directory)?;
+        fs::create_dir_all(directory)?;
         // A process of an old container could block the old file. It may not exist.
         let _ = fs::remove_file(&tool);
         fs::write(&tool, SCORE_TOOL)?;
         fs::set_permissions(&tool, fs::Permissions::from_mode(0o755))?;
-        Ok(["crm_master", "crm_attribute"].map(|name| format!("--volume={}:/usr/sbin/{name}:ro", tool.display())))
+        Ok(["crm_master", "crm_attribute"].map(|name| format!("--volume={}:/usr/sbin/{name}:ro,z", tool.display())))
     }
 
     /// Calls the agent inside the running container.

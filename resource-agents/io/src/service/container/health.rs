@@ -6,11 +6,10 @@
 use crate::process::{lock, run};
 use crate::program::resolve_own_program;
 use crate::service::process_identity::ProcessIdentity;
-use crate::service::program::check_verdict;
 use crate::service::{SharedState, Verdict, ok, program_directories};
 use config::{Container, ResourceId};
 use nix::unistd::Uid;
-use resource_agents::{Invocation, Outcome, ServiceTask};
+use resource_agents::{Invocation, Outcome, ServiceTask, check_verdict};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,6 +24,9 @@ pub(in crate::service) struct HealthCheck {
     /// `CMD` and a program with its arguments, `CMD-SHELL` and a command line, or `NONE`.
     test: Vec<String>,
     retries: u32,
+    /// `SHELL` of the image, which Docker uses for a command line.
+    #[serde(skip)]
+    shell: Option<Vec<String>>,
     /// Main process of the container that has this check.
     #[serde(skip)]
     main: Option<ProcessIdentity>,
@@ -44,7 +46,7 @@ impl SharedState {
         };
         match &container.check {
             Some(check) if let Some(url) = Invocation::check_url(check, task.timeout) => {
-                check_verdict(task, &run(in_network_of(main, url), &self.options.runner).await, &BTreeMap::new())
+                check_verdict(&run(in_network_of(main, url), &self.options.runner).await, &BTreeMap::new())
             }
             Some(check) => self.run_inside(task, container, serde_json::from_str(check).unwrap_or(shell(check))).await,
             // The agent starts the service later, and knows its health.
@@ -53,14 +55,16 @@ impl SharedState {
         }
     }
 
-    /// Remembers the health check that the engine has reported for a container, as JSON.
+    /// Remembers the health check that the engine has reported for a container, as JSON, and then its shell.
     pub(in crate::service) fn record_health_check(
         &self,
         resource: &ResourceId,
         main: Option<ProcessIdentity>,
         json: &str,
     ) {
-        let check = HealthCheck { main, ..serde_json::from_str(json).unwrap_or_default() };
+        let (check, shell) = json.split_once('\n').unwrap_or((json, ""));
+        let shell = serde_json::from_str(shell).unwrap_or_default();
+        let check = HealthCheck { main, shell, ..serde_json::from_str(check).unwrap_or_default() };
         lock(&self.health_checks).insert(resource.clone(), check);
     }
 
@@ -77,7 +81,10 @@ impl SharedState {
         let check = known().unwrap_or_default();
         let command = match &check.test[..] {
             [kind, words @ ..] if kind == "CMD" => words.to_vec(),
-            [kind, words @ ..] if kind == "CMD-SHELL" => shell(&words.join(" ")),
+            [kind, words @ ..] if kind == "CMD-SHELL" => match check.shell.clone() {
+                Some(own) => own.into_iter().chain([words.join(" ")]).collect(),
+                None => shell(&words.join(" ")),
+            },
             _ => return ok(),
         };
         let (outcome, why) = self.run_inside(task, container, command).await;
@@ -89,7 +96,7 @@ impl SharedState {
 
     async fn run_inside(&self, task: &ServiceTask, container: &Container, command: Vec<String>) -> Verdict {
         let args = ["exec".to_owned(), self.container_name(&task.resource)].into_iter().chain(command).collect();
-        check_verdict(task, &self.run_engine(container, &BTreeMap::new(), args, task.timeout).await, &BTreeMap::new())
+        check_verdict(&self.run_engine(container, &BTreeMap::new(), args, task.timeout).await, &BTreeMap::new())
     }
 }
 

@@ -21,7 +21,13 @@ impl SharedState {
                 verdict = self.call_agent(&rest(), container, agent).await;
             }
         }
-        if verdict.0 == Outcome::Ok { self.start_until_ready(&rest()).await } else { verdict }
+        if verdict.0 == Outcome::Ok {
+            verdict = self.start_until_ready(&rest()).await;
+            if verdict.0 == Outcome::Error && self.restore_docker_rules(container, rest().timeout).await {
+                verdict = self.start_until_ready(&rest()).await;
+            }
+        }
+        verdict
     }
 
     pub(in crate::service) async fn stop_parts(
@@ -50,7 +56,15 @@ impl SharedState {
     ) -> Verdict {
         let verdict = self.check_container(task, container).await;
         let is_stopped = matches!(verdict.0, Outcome::NotRunning | Outcome::NotInstalled);
+        let is_monitor = task.agent.as_ref().is_none_or(|it| it.args == ["monitor"]);
         let mut unreachable = None;
+        if verdict.0.is_running() && is_monitor && !task.is_probe {
+            match self.check_ports(task, container).await {
+                (Outcome::Ok, _) => {}
+                (Outcome::Degraded, why) => unreachable = Some(why),
+                failed => return failed,
+            }
+        }
         if let Some(address) = &container.address {
             match self.addresses.run_action(ServiceAction::Check, task, address).await {
                 (Outcome::Ok | Outcome::Degraded, _) if is_stopped => {
@@ -67,7 +81,6 @@ impl SharedState {
             Some(agent) => self.call_agent(task, container, agent).await,
             None => verdict,
         };
-        let is_monitor = task.agent.as_ref().is_none_or(|it| it.args == ["monitor"]);
         match (verdict, unreachable.filter(|_| is_monitor)) {
             ((Outcome::NotRunning | Outcome::NotInstalled, why), _) if !is_stopped => {
                 (Outcome::Error, format!("the container runs, but not its service. {why}"))

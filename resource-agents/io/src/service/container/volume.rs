@@ -8,7 +8,7 @@ use std::time::Duration;
 
 /// Option of `image inspect` that prints the id, and then the path of each `VOLUME` in a line. With `.Id`, Docker would
 /// read the raw reply, in which a missing `Volumes` is an error.
-pub const IMAGE_FORMAT: &str = "--format={{.ID}}{{range $path, $_ := .Config.Volumes}}\n{{$path}}{{end}}";
+const IMAGE_FORMAT: &str = "--format={{.ID}}{{range $path, $_ := .Config.Volumes}}\n{{$path}}{{end}}";
 
 impl SharedState {
     /// Returns options that keep the data of each `VOLUME` without a mount on this node. `apply` refuses such a file,

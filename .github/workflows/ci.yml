@@ -30,8 +30,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [units, world, planted-bugs, rings, scheduler, chaos, hosts, timed, stacks, storage, machines,
-          debian-13, dependencies]
+        part: [units, world, planted-bugs, rings, scheduler, chaos, hosts, timed, clients, stacks, storage,
+          machines, debian-13, dependencies]
     runs-on: ubuntu-latest
     container:
       image: rust:1.95-bookworm

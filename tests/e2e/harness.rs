@@ -13,6 +13,7 @@ pub mod observer;
 pub mod pacemaker;
 pub mod page;
 pub mod programs;
+pub mod registry;
 pub mod runner;
 pub mod sandbox;
 pub mod systemd_host;

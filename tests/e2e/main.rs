@@ -2,13 +2,14 @@
 //!
 //! One program with several modes. Called as `fence_hosts`, it is the fence agent of the test hosts, and as
 //! `drawn/Service` the agent of random cluster files. With `host-init` it is the first process of a test host. With
-//! `chaos` it injects random faults, with `address`, `postgresql`, `remote`, `speed`, `stacks` or `status` it measures.
-//! Otherwise it runs the tests.
+//! `chaos` it injects random faults, with `address`, `clients`, `postgresql`, `remote`, `speed`, `stacks` or `status` it
+//! measures. Otherwise it runs the tests.
 
 // These tests use real clocks, sockets and processes, and print results.
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout, clippy::print_stderr)]
 
 mod benchmarks;
+mod clients;
 mod fencing;
 mod guides;
 mod harness;
@@ -54,6 +55,7 @@ fn main() -> ExitCode {
             return runner::run_one(&[untimed_tests(), timed_tests()].concat(), &arguments.next().unwrap_or_default());
         }
         Some("address") => |_| runner::exit_code(benchmarks::address::run()),
+        Some("clients") => |arguments| runner::exit_code(clients::run(&Vec::from_iter(arguments))),
         Some("example") => |_| runner::exit_code(benchmarks::example::run()),
         Some("postgresql") => |_| runner::exit_code(postgresql::bench::run()),
         Some("chaos") if std::env::args().any(|it| it == "--postgresql") => {
@@ -75,8 +77,10 @@ fn untimed_tests() -> Vec<Test> {
         // These start first, so that the other long tests run while they wait.
         ("remote nodes: ten minutes after a stop", Needs::Long(remote_hosts::FILES), remote_hosts::after_stop),
         ("remote nodes: ten minutes without members", Needs::Long(remote_hosts::FILES), remote_hosts::without_members),
+        ("clients: some cells of the table", Needs::Root(clients::FILES), clients::some),
         ("hosts: power cut of the node with the address", Needs::Root(failover::FILES), failover::power_cut),
         ("hosts: partition of the node with the address", Needs::Root(failover::FILES), failover::partition),
+        ("hosts: announcements of an address", Needs::Root(failover::FILES), failover::announcements),
         ("hosts: missing addresses of a node", Needs::Root(&[]), addresses::missing),
         ("hosts: a cluster in another network", Needs::Root(&[]), addresses::moved),
         ("systemd: the unit of the daemon", Needs::Root(systemd::FILES), systemd::unit),
@@ -315,6 +319,7 @@ fn timed_tests() -> Vec<Test> {
             Needs::Long(planned_work::FILES),
             planned_work::reboots_and_roll_outs,
         ),
+        ("clients: each service with each fault", Needs::Long(clients::FILES), || clients::run(&[])),
         ("hosts: a restart of the switch", Needs::Root(failover::FILES), failover::switch_restart),
         (
             "hosts: incidents survive a restart of all hosts",

@@ -11,6 +11,6 @@ pub mod random;
 pub mod sites;
 mod subscriber;
 pub mod tls;
-mod writer;
+pub mod writer;
 
 pub use database::{FILES, FILES_18, FILES_OF_TOOLS};

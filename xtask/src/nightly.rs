@@ -34,6 +34,8 @@ enum Part {
     Hosts,
     /// Long tests that compare times, fence devices, and the console
     Timed,
+    /// Each kind of service with each fault, judged by clients
+    Clients,
     /// Services of docs/stacks.md, except NFS and DRBD
     Stacks,
     /// NFS and DRBD, on emulated machines
@@ -84,11 +86,18 @@ impl Part {
             }
             Part::Hosts => vec![e2e(&["[nightly]", "--skip=Debian 13", "--skip=an upgrade node by node"])],
             Part::Timed => vec![
-                e2e(&["[nightly, alone]", "--skip=Debian 13", "--skip=stacks:", "--skip=emulated machines:"]),
+                e2e(&[
+                    "[nightly, alone]",
+                    "--skip=Debian 13",
+                    "--skip=stacks:",
+                    "--skip=clients:",
+                    "--skip=emulated machines:",
+                ]),
                 // These run in CI too, but without their slow steps.
                 e2e(&["IPMI"]),
                 e2e(&["Redfish", "--skip=nightly"]),
             ],
+            Part::Clients => vec![e2e(&["clients: each service", "--nocapture"])],
             Part::Stacks => vec![e2e(&["[nightly, alone] stacks:", "--skip=NFS", "--skip=DRBD"])],
             Part::Storage => vec![e2e(&["stacks: NFS"]), e2e(&["stacks: PostgreSQL on DRBD"])],
             Part::Machines => vec![e2e(&["emulated machines:", "--nocapture"])],

@@ -18,7 +18,7 @@ pub struct SetupOptions {
 /// Package, possible paths of a file that it contains, and the subject of the tests that need it.
 type Package = (&'static str, &'static str, &'static str);
 
-const NEEDED: [Package; 37] = [
+const NEEDED: [Package; 40] = [
     ("ansible-core", "/usr/bin/ansible-playbook", "the Ansible role"),
     ("libpam-systemd", "/usr/share/pam-configs/systemd", "login sessions"),
     ("openssh-server", "/usr/sbin/sshd", "`--cluster`, and a virtual machine"),
@@ -51,6 +51,9 @@ const NEEDED: [Package; 37] = [
     ("podman", "/usr/bin/podman", "containers"),
     ("runc", "/usr/sbin/runc /usr/bin/runc", "containers"),
     ("docker.io", "/usr/sbin/dockerd /usr/bin/dockerd", "containers of docker"),
+    ("docker-registry", "/usr/bin/docker-registry", "a registry of images"),
+    ("aardvark-dns", "/usr/lib/podman/aardvark-dns", "names of containers"),
+    ("iptables", "/usr/sbin/iptables", "networks of containers"),
     ("busybox-static", "/bin/busybox", "containers"),
     ("prometheus", "/usr/bin/prometheus", "a real Prometheus"),
     ("tmux", "/usr/bin/tmux", "`paceline monitor`"),
@@ -59,10 +62,7 @@ const NEEDED: [Package; 37] = [
 ];
 
 /// Packages for the nightly run.
-const NEEDED_AT_NIGHT: [Package; 30] = [
-    ("docker-registry", "/usr/bin/docker-registry", "a registry of images"),
-    ("aardvark-dns", "/usr/lib/podman/aardvark-dns", "names of containers"),
-    ("iptables", "/usr/sbin/iptables", "networks of containers"),
+const NEEDED_AT_NIGHT: [Package; 27] = [
     ("pgbackrest", "/usr/bin/pgbackrest", "backups of PostgreSQL"),
     ("pgbouncer", "/usr/sbin/pgbouncer", "a pooler for PostgreSQL"),
     ("keepalived", "/usr/sbin/keepalived", "the comparison with keepalived"),

@@ -124,8 +124,9 @@ pub fn power_off(directory: &Path, node: &str) -> Result<(), String> {
         }
         std::thread::sleep(Duration::from_millis(1));
     }
-    run("ip", &["-n", &host, "addr", "flush", "dev", "eth0"])?;
-    Ok(())
+    // The kernel would still reply for the addresses of the host.
+    run("ip", &["-n", &host, "addr", "flush", "scope", "global"])?;
+    run("ip", &["-n", &host, "addr", "flush", "dev", "eth0"]).map(drop)
 }
 
 impl Hosts {

@@ -3,6 +3,8 @@
 use crate::harness::client::{Client, ClientRequest};
 use crate::harness::hosts::{Hosts, NODES, SERVICE};
 use crate::harness::observer::Observer;
+use crate::harness::programs::run;
+use crate::harness::sandbox::poll_until;
 use std::time::Duration;
 
 /// Files that the tests require.
@@ -100,6 +102,34 @@ pub fn partition() -> Result<(), String> {
     scenario.hosts.isolate(scenario.victim)?;
     check_failover(&scenario, "partition")?;
     scenario.observer.check_holders().map(drop)
+}
+
+/// The address moves between hosts that have labelled addresses, and whose switch replies to ARP from its cache. A
+/// host that cannot announce it has a problem.
+pub fn announcements() -> Result<(), String> {
+    let FailoverTest { hosts, client, victim, survivor, .. } = &running("announce", "address")?;
+    let shell = |name: &str, script: &str| run("ip", &["netns", "exec", &hosts.network_of(name), "sh", "-ec", script]);
+    hosts.paceline(victim, &["resource", "update", "address", "nic=", "--yes", "--wait"])?;
+    shell(survivor, "ip addr add 10.77.0.99/24 dev eth0 label eth0:1")?;
+    let (mac, port) = (shell(victim, "cat /sys/class/net/eth0/address")?, hosts.network_of(victim));
+    shell(
+        "sw",
+        &format!("bridge link set dev {port} neigh_suppress on; ip neigh replace {SERVICE} dev br0 lladdr {mac}"),
+    )?;
+    client.longest_pause(LONGEST)?;
+    hosts.paceline(victim, &["resource", "move", "web", survivor, "--wait"])?;
+    let outage = client.longest_pause(LONGEST)?;
+    if outage > Duration::from_secs(10) {
+        return Err(format!("the client has found the address only after {outage:?}"));
+    }
+
+    let chain = format!("chain out {{ type filter hook egress device eth0 priority 0; arp saddr ip {SERVICE} drop; }}");
+    shell(victim, &format!("nft 'table netdev quiet {{ {chain}; }}'"))?;
+    hosts.paceline(victim, &["resource", "move", "web", victim])?;
+    let status = || hosts.paceline(victim, &["status"]).unwrap_or_else(|text| text).replace(['\n', ' '], "");
+    poll_until(|| Ok(status().contains("cannotannounce")), || hosts.logs())?;
+    shell(victim, "nft flush ruleset")?;
+    poll_until(|| Ok(!status().contains("degraded")), || hosts.logs())
 }
 
 /// The switch restarts: all hosts lose each other, and return one after the other. None is fenced.

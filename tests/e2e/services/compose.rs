@@ -4,12 +4,11 @@
 use crate::harness::hosts::{Hosts, NODES, SERVICE};
 use crate::harness::page::{self, PageHosts};
 use crate::harness::programs::run;
-use crate::harness::sandbox::poll_until;
-use crate::harness::systemd_host::{self, SystemdHost};
+use crate::harness::registry::{REGISTRY, Registry, set_up_docker, set_up_podman};
+use crate::harness::systemd_host;
 use crate::postgresql::database::{primary_with, wait_for};
 use crate::postgresql::guide::{run_sections, run_text};
 use std::fs;
-use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 /// Files that the tests require.
@@ -26,9 +25,6 @@ pub const FILES: &[&str] = &[
 /// Files that the guide requires.
 pub const FILES_OF_GUIDE: &[&str] =
     &[FILES[0], FILES[1], FILES[3], FILES[4], FILES[5], FILES[6], "/usr/lib/postgresql/15/bin/psql"];
-
-/// Address of the registry, on the client.
-const REGISTRY: &str = "10.77.0.4:5000";
 
 /// Defines `publish NAME LINES`, which builds an image from `/tmp/image` and moves it to the registry.
 const PUBLISH: &str = r#"mkdir -p /tmp/image/bin /tmp/image/tmp /tmp/image/www/cgi-bin; cd /tmp/image
@@ -99,53 +95,8 @@ agent = "address"
 params = { ip = "10.77.0.50" }
 "#;
 
-/// Registry of images, which ends with the value.
-struct Registry(Child);
-
-impl Registry {
-    fn start(hosts: &Hosts) -> Result<Registry, String> {
-        let (file, store) = (hosts.directory.join("registry.yml"), hosts.directory.join("registry"));
-        let settings =
-            format!("version: 0.1\nstorage: {{filesystem: {{rootdirectory: {store:?}}}}}\nhttp: {{addr: ':5000'}}\n");
-        fs::write(&file, settings).map_err(|error| error.to_string())?;
-        let mut command = Command::new("ip");
-        command.args(["netns", "exec", &hosts.network_of("client"), "docker-registry", "serve"]).arg(file);
-        let registry =
-            Registry(command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().map_err(|it| it.to_string())?);
-        poll_until(|| Ok(fetch(hosts, REGISTRY).is_ok()), || "the registry does not start".to_owned())
-            .map(|()| registry)
-    }
-}
-
-impl Drop for Registry {
-    fn drop(&mut self) {
-        let _ = self.0.kill().and_then(|()| self.0.wait());
-    }
-}
-
 fn fetch(hosts: &Hosts, url: &str) -> Result<String, String> {
     run("ip", &["netns", "exec", &hosts.network_of("client"), "curl", "-sf", "-m", "1", url])
-}
-
-/// Lets podman run, and find the images of all registries in that of the test.
-fn set_up_podman(host: &SystemdHost) -> Result<(), String> {
-    host.write("etc/containers/containers.conf", systemd_host::CONTAINERS)?;
-    let entry = |prefix| format!("[[registry]]\nprefix = \"{prefix}\"\nlocation = \"{REGISTRY}\"\ninsecure = true\n");
-    host.write("etc/containers/registries.conf", &[REGISTRY, "docker.io", "ghcr.io"].map(entry).concat())?;
-    // This driver works on the overlay of the host. A new storage also gets the default network backend.
-    host.write(
-        "etc/containers/storage.conf",
-        "[storage]\ndriver = \"vfs\"\nrunroot = \"/run/containers/storage\"\ngraphroot = \"/srv/containers\"\n",
-    )
-}
-
-fn set_up_docker(host: &mut SystemdHost) -> Result<(), String> {
-    host.add_volume("/var/lib/docker".as_ref())?;
-    host.write(
-        "etc/docker/daemon.json",
-        &format!(r#"{{"storage-driver": "vfs", "insecure-registries": ["{REGISTRY}"]}}"#),
-    )?;
-    host.link("/lib/systemd/system/docker.service", "etc/systemd/system/bus.target.wants/docker.service")
 }
 
 /// Runs a script on a host, and returns all its output.

@@ -115,7 +115,7 @@ async fn inspect(query: &ImageQuery) -> Result<ImageState> {
 
 /// Returns the option of `image inspect` for [`read_image`].
 pub(crate) fn image_format(engine: Engine) -> String {
-    // Podman also lists the digest for this architecture alone, which other nodes may be unable to run.
+    // Podman lists several digests, in no fixed order.
     let own = if engine == Engine::Podman { "{{json .Digest}}" } else { "null" };
     format!("--format=[{{{{json .ID}}}}, {own}, {{{{json .RepoDigests}}}}, {{{{json .Config.Volumes}}}}]")
 }
@@ -124,7 +124,7 @@ pub(crate) fn image_format(engine: Engine) -> String {
 pub(crate) fn read_image(name: &str, finished: InvocationResult) -> Result<FoundImage> {
     type Image = (String, Option<String>, Option<Vec<String>>, Option<BTreeMap<String, IgnoredAny>>);
     if lacks_image(&finished) {
-        return Ok(FoundImage { name: name.to_owned(), ..FoundImage::default() });
+        return Ok(with_id(name, ""));
     }
     let (id, own, all, volumes): Image =
         serde_json::from_str(&output(finished)?).context("cannot read the image's data")?;

@@ -28,7 +28,7 @@ pub struct Interface {
 pub enum LinkLayer {
     /// With ARP or neighbour discovery, in Ethernet frames from this MAC address.
     Ethernet([u8; 6]),
-    /// They need no announcement, as in a tunnel.
+    /// Without any announcement, as in a tunnel.
     Direct,
     /// With other frames, as those of InfiniBand.
     Unsupported,

@@ -2,8 +2,8 @@
 //!
 //! One program with several modes. Called as `fence_hosts`, it is the fence agent of the test hosts, and as
 //! `drawn/Service` the agent of random cluster files. With `host-init` it is the first process of a test host. With
-//! `chaos` it injects random faults, with `address`, `clients`, `postgresql`, `remote`, `speed`, `stacks` or `status` it
-//! measures. Otherwise it runs the tests.
+//! `chaos` it injects random faults, with `address`, `clients`, `postgresql`, `remote`, `speed`, `stacks` or `status`
+//! it measures. Otherwise it runs the tests.
 
 // These tests use real clocks, sockets and processes, and print results.
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout, clippy::print_stderr)]

@@ -79,8 +79,8 @@ fn message(alert: BTreeMap<String, String>) -> Value {
     json!({ "text": escape_markup(&text), "alert": alert })
 }
 
-/// Keeps the output of a service from adding links, pictures or mentions to a chat. Slack reads `<...>`. Mattermost
-/// and Rocket.Chat read `[...](...)` and `@all`, which a space without width breaks.
+/// Keeps the output of a service from adding pictures, mentions or disguised links to a chat. Slack reads `<...>`.
+/// Mattermost and Rocket.Chat read `[...](...)` and `@all`, which a space without width breaks.
 fn escape_markup(text: &str) -> String {
     let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace("](", "]\u{200b}(");
     // The name of a unit such as `postfix@-` must stay as it is, for use in a command.

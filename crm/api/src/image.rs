@@ -27,7 +27,7 @@ pub struct FoundImage {
     pub name: String,
     /// Short id, as the engine lists it; empty if the engine has no such image.
     pub id: String,
-    /// Digest of the content in its registry, if it is known. Unlike the id, it does not depend on the engine's storage.
+    /// Digest of the content in its registry, if known. Unlike the id, it does not depend on the engine's storage.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub digest: Option<String>,
     /// Processor architecture of the host. One release of an image has another id for each architecture.

@@ -6,6 +6,7 @@ use crate::call::{self, InvocationOrTask};
 use crate::health_check::{FIRST_READINESS_PAUSE, HealthCheck, MAX_READINESS_PAUSE, check_verdict};
 use crate::invocation::{Exit, Invocation, InvocationId, InvocationResult};
 use crate::outcome::Outcome;
+use config::{AgentRef, Service};
 use std::time::{Duration, Instant};
 
 /// Time that a check gets even if the agent has used up the timeout of its operation.
@@ -41,11 +42,13 @@ impl Executor {
             return Some((running, finished));
         };
         let operation = &running.operation;
+        // A check may need the address that has no link. A unit is degraded while a package manager has stopped it.
+        let must_wait = match finished.exit {
+            Exit::Reported(Outcome::Degraded, _) => matches!(operation.agent, AgentRef::Service(Service::Unit(_))),
+            ref exit => matches!(exit, Exit::WithoutLink(..)),
+        };
         let readiness = match running.readiness.take() {
-            // A check may need the address that has no link.
-            None if matches!(finished.exit, Exit::WithoutLink(..))
-                || !call::verdict(operation, &finished).0.meets(operation.expect) =>
-            {
+            None if must_wait || !call::verdict(operation, &finished).0.meets(operation.expect) => {
                 return Some((running, finished));
             }
             None => Box::new(Readiness {
@@ -62,6 +65,11 @@ impl Executor {
                 let elapsed = it.agent.elapsed + (now - it.began);
                 let exit = match outcome {
                     Outcome::Ok => return Some((running, InvocationResult { elapsed, ..it.agent })),
+                    // The shell cannot run the check, which shows nothing about the service.
+                    _ if matches!(finished.exit, Exit::Code(126 | 127)) => match operation.expect {
+                        Outcome::Promoted => Exit::Reported(Outcome::DegradedPromoted, why),
+                        _ => Exit::Reported(Outcome::Degraded, why),
+                    },
                     _ if !is_order => Exit::Reported(outcome, why),
                     _ if now + it.pause >= it.began + it.limit => {
                         // The limit may have cut the last attempt short.

@@ -838,6 +838,22 @@ fn a_start_repeats_its_check_until_it_succeeds_or_its_time_is_up() {
 }
 
 #[test]
+fn a_check_that_cannot_run_does_not_fail_the_service() {
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, checked(start("web")));
+    scenario.exits(1, 0);
+    assert_eq!(scenario.exits(2, 127), ["report 1 web start degraded"]);
+}
+
+#[test]
+fn a_unit_that_a_package_manager_has_stopped_is_not_checked() {
+    let mut scenario = Scenario::new(4);
+    let agent = AgentRef::Service(Service::Unit("web.service".to_owned()));
+    scenario.perform(1, checked(Operation { agent, ..monitor("web") }));
+    assert_eq!(scenario.done(1, Exit::Reported(Outcome::Degraded, String::new())), ["report 1 web monitor degraded"]);
+}
+
+#[test]
 fn a_monitor_runs_its_check_only_for_a_service_that_runs() {
     let mut scenario = Scenario::new(4);
     scenario.perform(1, checked(Operation { expect: Outcome::Promoted, ..monitor("web") }));

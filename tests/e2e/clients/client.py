@@ -22,7 +22,8 @@ def by_http(number: int) -> bool:
 
 
 def by_udp(number: int) -> bool:
-    STEADY.sendto(b"%d" % number, TARGET)
+    STEADY.connect(TARGET)
+    STEADY.send(b"%d" % number)
     while int(STEADY.recv(99)) != number:
         pass
     return True

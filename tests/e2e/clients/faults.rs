@@ -68,11 +68,19 @@ pub const ALL: &[Fault] = &[
         has_way_out: |_| false,
         ..fault("link-everywhere", |it| set_links(it, &NODES, "down"))
     },
+    fault("firewall", |it| on_victim(it, "nft flush ruleset")),
     Fault {
-        // `status` asks for this.
-        repair: |it| on_victim(it, "systemctl try-restart docker"),
-        ..fault("firewall", |it| on_victim(it, "nft flush ruleset"))
+        repair: |it| on_victim(it, "iptables-save | grep -v '[.]222:' | iptables-restore"),
+        ..fault("saved-firewall", |it| on_victim(it, SAVED_FIREWALL))
     },
+    Fault {
+        repair: |it| on_victim(it, "nft delete table inet strict"),
+        ..fault("strict-firewall", |it| on_victim(it, STRICT_FIREWALL))
+    },
+    // Unlike Docker, podman writes no exception from this policy.
+    fault("filter-flush", |it| {
+        on_victim(it, "iptables -F; iptables -P FORWARD DROP; iptables -A FORWARD -o podman+ -j ACCEPT")
+    }),
     fault("firewall-everywhere-SIGKILL", |it| {
         NODES.iter().try_for_each(|node| it.shell(node, "nft flush ruleset").map(drop))?;
         signal(it, "KILL")
@@ -124,6 +132,14 @@ pub const ALL: &[Fault] = &[
         ..POWER_CUT
     },
 ];
+
+/// Replaces all rules with some that have no exception for the ports of the containers: the engines need none.
+const STRICT_FIREWALL: &str = "nft 'flush ruleset; table inet strict { chain in {
+    type filter hook input priority 0; policy drop; iifname != eth1 accept; th dport != 8005-8007 accept; }; }'";
+
+/// Loads rules as they were saved when the containers had other addresses.
+const SAVED_FIREWALL: &str =
+    r"iptables-save | sed -E 's/(to-destination [0-9.]+)[.][0-9]+:/\1.222:/' | iptables-restore";
 
 const FILL: &str = "! cat /dev/zero >/filler 2>/dev/null";
 

@@ -169,7 +169,7 @@ fn count_fencings(site: &Site) -> Result<[usize; 3], String> {
     Ok(NODES.map(|node| history.matches(&format!(" of {node}")).count()))
 }
 
-/// Looks at the processes of all hosts from outside, until it is told to end. Returns the services that ran twice.
+/// Looks at the processes of all hosts from outside, until `is_over`. Returns the services that ran twice.
 fn count_copies(services: &[&'static Service], is_over: &AtomicBool) -> Violations {
     let (mut violations, own) = (Violations::new(), format!("paceline-e2e-{}-", std::process::id()));
     let read = |pid: &std::path::Path, file| fs::read_to_string(pid.join(file)).unwrap_or_default().replace('\0', " ");

@@ -1,5 +1,5 @@
-//! Services of the table. In their texts, `@NAME@`, `@ADDRESS@` and `@PORT@` stand for those of the row, and `@RUN@` for
-//! the command line of `server.py`.
+//! Services of the table. In their texts, `@NAME@`, `@ADDRESS@` and `@PORT@` stand for those of the row, and `@RUN@`
+//! for the command line of `server.py`.
 
 /// Software of a service. Except for `protocol` and `port`, these are shell commands for its host.
 pub struct Server {

@@ -54,8 +54,8 @@ impl Cib {
         true
     }
 
-    /// Returns `true` if a node has reported that it lacks the image, unit or OCF agent of a resource. Unlike a program,
-    /// no other resource provides these.
+    /// Returns `true` if a node has reported that it lacks the image, unit or OCF agent of a resource. Unlike a
+    /// program, no other resource provides these.
     fn lacks_software(&self, node: &NodeId, id: &ResourceId) -> bool {
         let (Some(status), Some((name, agent))) =
             (self.status.nodes.get(node), self.config.resources.get_key_value(id.base_name()))

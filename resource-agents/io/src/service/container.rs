@@ -276,7 +276,8 @@ impl SharedState {
             Some(main) if main.is_alive() => main,
             // An operator may have started the container again.
             Some(main) if task.is_probe || task.is_unmanaged => {
-                self.ask_engine(task, container).await.map_err(|_| ended(main))?
+                let explain = |it: Verdict| if it.0 == Outcome::NotInstalled { it } else { ended(main) };
+                self.ask_engine(task, container).await.map_err(explain)?
             }
             // A query to the engine would take a tenth of a second and is not needed.
             Some(main) => return Err(ended(main)),

@@ -73,7 +73,7 @@ impl ExitWatcher {
         let _ = timeout(LISTING_TIMEOUT, first_listing).await;
     }
 
-    /// Describes a main process of a resource that stays stopped: the one in its PID file, or one without a parent there.
+    /// Describes a main process that stays stopped: the one in its PID file, or one without a parent there.
     pub(crate) async fn describe_suspension(&self, id: &ResourceId) -> Option<String> {
         let mains = lock(&self.watches).get(id).map(|it| it.2.clone())?;
         let all = mains.into_iter().filter(|it| it.is_alive()).map(ProcessIdentity::describe_suspension);

@@ -7,7 +7,9 @@ use nix::net::if_::{InterfaceFlags, if_nametoindex};
 use nix::sys::socket::SockaddrStorage;
 use resource_agents::{AddressLocation, Interface, LinkLayer, choose_interface, locate_address};
 use std::collections::BTreeMap;
+use std::fs;
 use std::net::IpAddr;
+use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -48,9 +50,22 @@ fn read_interface(name: &str, entry: &InterfaceAddress) -> Interface {
         _ => LinkLayer::Direct,
     };
     let (is_up, is_loopback) = (has(InterfaceFlags::IFF_UP) && index.is_some(), has(InterfaceFlags::IFF_LOOPBACK));
-    let has_link = is_loopback || has(InterfaceFlags::IFF_UP | InterfaceFlags::IFF_LOWER_UP);
+    let has_link = is_loopback || has(InterfaceFlags::IFF_UP | InterfaceFlags::IFF_LOWER_UP) && !lacks_uplink(name);
     let (name, index) = (name.to_owned(), index.unwrap_or_default());
     Interface { name, index, link_layer, is_up, has_link, is_loopback, addresses: Vec::new() }
+}
+
+/// Returns `true` for a bridge that has only the links of its guests left. Their ports have no device, lower interface
+/// or type.
+fn lacks_uplink(bridge: &str) -> bool {
+    let (root, read) = (Path::new("/sys/class/net"), |path| fs::read_to_string(path).unwrap_or_default());
+    let names = |path| fs::read_dir(path).into_iter().flatten().flatten().map(|it| it.file_name());
+    let leads_out = |port: &PathBuf| {
+        names(port.clone()).any(|it| it == "device" || it.as_encoded_bytes().starts_with(b"lower_"))
+            || read(port.join("uevent")).contains("DEVTYPE=")
+    };
+    let uplinks = Vec::from_iter(names(root.join(bridge).join("brif")).map(|it| root.join(it)).filter(leads_out));
+    !uplinks.is_empty() && uplinks.iter().all(|it| read(it.join("carrier")).trim() != "1")
 }
 
 /// Returns the interface that has an address.

@@ -13,6 +13,7 @@ use super::{Verdict, guard, lock, ok, package_manager, systemctl};
 use config::ResourceId;
 use futures_util::StreamExt;
 use futures_util::future::OptionFuture;
+use nix::sys::signal::Signal;
 use resource_agents::{Outcome, ServiceAction, UnitGuards, UnitState};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -368,6 +369,8 @@ impl Units {
         let containers = find_containers(&link.processes(&state.id).await?);
         containers.iter().copied().for_each(release_scopes);
         if !state.is_down() {
+            // `ExecStop=` may wait for a process that is suspended. This fails if the unit has no processes.
+            let _ = link.call_manager::<_, ()>("KillUnit", &(&state.id, "all", Signal::SIGCONT as i32)).await;
             // systemd merges this with the job of an earlier stop, which then keeps its timeout.
             let _job: OwnedObjectPath = link.call_manager("StopUnit", &(&state.id, self.stop_mode())).await?;
             loop {

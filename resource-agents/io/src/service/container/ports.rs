@@ -6,21 +6,54 @@ use crate::process::{lock, run};
 use crate::service::process_identity::ProcessIdentity;
 use crate::service::{SharedState, Verdict, ok};
 use config::{Container, Engine, ResourceId};
+use futures_util::future::OptionFuture;
 use resource_agents::{Exit, Invocation, OUTPUT_LIMIT, Outcome, ServiceTask};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Script that prints the rules which forward ports, and Docker's chain. `nft` does not show the targets of all rules
-/// that `iptables` has written, and a host may lack either program.
-const LIST_RULES: &str = r#"for list in 'iptables-save -t nat' 'nft --terse list ruleset'; do
+/// Script that prints the parts of rules that [`Rules`] reads. `nft` does not show the targets of all rules that
+/// `iptables` has written, and a host may lack either program. Saved rules can hide a later one for the same port.
+const LIST_RULES: &str = r#"for list in iptables-save 'nft --terse list ruleset'; do
     rules=$($list) || [ $? = 127 ] || exit
-    printf '%s\n' "$rules" | grep -o -e 'to-destination [^ ]*' -e 'dnat .*' -e '^:DOCKER '
+    printf '%s\n' "$rules" | awk -F' --to-destination ' 'NF > 1 && seen[$1]++ { $0 = "hidden=" $2 } 1' |
+        grep -oE -e '^hidden=.*|to-destination [^ ]*|dnat .*|^:(DOCKER |(INPUT|FORWARD) DROP)' \
+        -e 'hook input.* policy drop|^-A FORWARD .*-j (DOCKER|NETAVARK_FORWARD|CNI-FORWARD)' | sed 's/^-A.*-j/jump/' | uniq
 done; exit 0"#;
 
-/// Text of Docker's chain in that list.
-const DOCKER_CHAIN: &str = ":DOCKER ";
+/// Output of that script.
+#[derive(Clone)]
+struct Rules(String);
+
+impl Rules {
+    fn has_target(&self, targets: &[String]) -> bool {
+        targets.iter().any(|it| self.0.contains(it))
+    }
+
+    fn hides(&self, targets: &[String]) -> bool {
+        let has = |start| targets.iter().any(|it| self.0.contains(&format!("{start}{}", it.trim())));
+        has("hidden=") && !has("to-destination ")
+    }
+
+    /// Returns `true` if the host drops forwarded packets, and has lost the exception for an engine.
+    fn blocks(&self, engine: Engine) -> bool {
+        let has_jump = self.0.lines().filter_map(|it| it.strip_prefix("jump ")).any(|chain| match engine {
+            Engine::Docker => chain == "DOCKER",
+            Engine::Podman => chain != "DOCKER",
+        });
+        self.0.contains(":FORWARD DROP") && !has_jump
+    }
+
+    fn has_docker_chain(&self) -> bool {
+        self.0.contains(":DOCKER ")
+    }
+
+    /// Returns `true` if clients reach only those programs of the host that have a rule.
+    fn filters_input(&self) -> bool {
+        self.0.contains(":INPUT DROP") || self.0.contains("hook input")
+    }
+}
 
 /// Timeout for the script.
 const LISTING_TIMEOUT: Duration = Duration::from_secs(4);
@@ -38,7 +71,7 @@ pub(in crate::service) struct PublishedPorts {
     /// Main process of each container, and the targets of its rules. A container that needs no rules has none.
     targets: Mutex<BTreeMap<ResourceId, (ProcessIdentity, Vec<String>)>>,
     /// Last listing of the rules, and its time.
-    listing: tokio::sync::Mutex<Option<(Instant, String)>>,
+    listing: tokio::sync::Mutex<Option<(Instant, Rules)>>,
 }
 
 impl SharedState {
@@ -50,42 +83,55 @@ impl SharedState {
         };
         let (name, env) = (self.container_name(&task.resource), BTreeMap::new());
         let call = |words: &[&str]| {
-            let args = words.iter().map(|it| (*it).to_owned()).chain([name.clone()]).collect();
+            let args = words.iter().map(|it| (*it).to_owned()).collect();
             self.run_engine(container, &env, args, task.timeout / 4)
         };
         let known = lock(&self.ports.targets).get(&task.resource).filter(|it| it.0 == main).map(|it| it.1.clone());
         let targets = match &known {
             Some(targets) => targets.clone(),
-            None => match call(&["container", "inspect", TARGETS_FORMAT]).await {
+            None => match call(&["container", "inspect", TARGETS_FORMAT, &name]).await {
                 found if found.exit != Exit::Code(0) => return ok(),
                 found => found.stdout.lines().filter(|it| !it.is_empty()).map(str::to_owned).collect(),
             },
         };
         let remember = |targets| lock(&self.ports.targets).insert(task.resource.clone(), (main, targets));
-        if targets.is_empty() || !self.lacks_rule(&targets).await {
+        let is_lost = |it: &Rules| !it.has_target(&targets) || it.hides(&targets) || it.blocks(container.engine);
+        let Some(rules) = OptionFuture::from((!targets.is_empty()).then(|| self.find_rules(is_lost))).await.flatten()
+        else {
             remember(targets);
             return ok();
+        };
+        let hidden = || (Outcome::Error, "older rules of the firewall lead its ports to another address".to_owned());
+        if rules.hides(&targets) {
+            return hidden();
         }
         let lost = "the firewall has lost the rules for its ports";
         if container.engine == Engine::Podman && !task.is_unmanaged {
             let _turn = self.network_turn.lock().await;
-            call(&["network", "reload"]).await;
-            if !self.lacks_rule(&targets).await {
+            // Once the exception for one network is back, the others would seem to have theirs.
+            let scope = if rules.has_target(&targets) { "--all" } else { &name };
+            call(&["network", "reload", scope]).await;
+            let Some(rules) = self.find_rules(is_lost).await else {
                 forget_flows(container).await;
                 remember(targets);
                 // The next monitor ends the degraded state. Sending fails only while the daemon is shutting down.
                 let _ = self.changed.send(task.resource.clone());
                 return (Outcome::Degraded, format!("{lost}; they were restored"));
+            };
+            if rules.hides(&targets) {
+                return hidden();
             }
         }
-        if known.is_none() {
+        let is_blocked = container.engine == Engine::Docker && rules.has_target(&targets);
+        if known.is_none() && !is_blocked {
             // The engine forwards ports in another way.
             remember(Vec::new());
             return ok();
         }
+        // The proxy replies to UDP from the address of the host, which clients of a virtual address refuse.
+        let may_use_proxy = !is_blocked && !rules.filters_input() && resource_agents::udp_ports(container).is_empty();
         match container.engine {
-            Engine::Docker if has_proxy(&targets) => {
-                forget_flows(container).await;
+            Engine::Docker if may_use_proxy && has_proxy(&targets) => {
                 let effect = "clients reach it through Docker's proxy, but it reaches no other host";
                 (Outcome::Degraded, format!("{lost}: {effect}. To restore them, restart Docker there"))
             }
@@ -93,33 +139,35 @@ impl SharedState {
         }
     }
 
-    /// Restarts Docker if it has lost its rules, without which it starts no container with ports. Returns `true` if a
-    /// start may work now. A restart would end all its containers, so it needs an engine without any.
-    pub(super) async fn restore_docker_rules(&self, container: &Container, limit: Duration) -> bool {
-        let lacks_chain = async || self.lacks_rule(&[DOCKER_CHAIN.to_owned()]).await;
-        if container.engine != Engine::Docker || !lacks_chain().await {
+    /// Restarts Docker if it has lost the rules that a container with ports needs. A missing chain counts only after a
+    /// failed start: it may use none. Returns `true` if they are back. A restart would end all its containers, so it
+    /// needs an engine without any.
+    pub(super) async fn restore_docker_rules(&self, container: &Container, has_failed: bool, limit: Duration) -> bool {
+        let is_lost = |it: &Rules| if it.has_docker_chain() { it.blocks(Engine::Docker) } else { has_failed };
+        let lacks_rules = async || self.find_rules(is_lost).await.is_some();
+        if container.engine != Engine::Docker || container.ports.is_empty() || !lacks_rules().await {
             return false;
         }
         let _turn = self.network_turn.lock().await;
         let running = self.run_engine(container, &BTreeMap::new(), vec!["ps".into(), "--quiet".into()], limit).await;
-        if running.exit == Exit::Code(0) && running.stdout.trim().is_empty() && lacks_chain().await {
+        if running.exit == Exit::Code(0) && running.stdout.trim().is_empty() && lacks_rules().await {
             tracing::warn!("restarting Docker, which runs no container and has lost its rules in the firewall");
             run(Invocation::shell("systemctl try-restart docker.service", limit), &self.options.runner).await;
         }
-        !lacks_chain().await
+        !lacks_rules().await
     }
 
-    /// Returns `true` if it is certain that no rule has one of these texts. Only a new listing can show that.
-    async fn lacks_rule(&self, texts: &[String]) -> bool {
-        let has_one = |rules: &str| texts.iter().any(|it| rules.contains(it));
+    /// Returns the rules if it is certain that they have a defect. Only a new listing can show that.
+    async fn find_rules(&self, has_defect: impl Fn(&Rules) -> bool) -> Option<Rules> {
         let mut last = self.ports.listing.lock().await;
-        if last.as_ref().is_some_and(|(time, rules)| time.elapsed() < LISTING_AGE && has_one(rules)) {
-            return false;
+        if last.as_ref().is_some_and(|(time, rules)| time.elapsed() < LISTING_AGE && !has_defect(rules)) {
+            return None;
         }
         let listed = run(Invocation::shell(LIST_RULES, LISTING_TIMEOUT), &self.options.runner).await;
         // Only the end of a long output is kept.
         let is_complete = listed.exit == Exit::Code(0) && listed.stdout.len() < OUTPUT_LIMIT / 2;
-        !has_one(&last.insert((Instant::now(), listed.stdout)).1) && is_complete
+        let (_, rules) = last.insert((Instant::now(), Rules(listed.stdout)));
+        (is_complete && has_defect(rules)).then(|| rules.clone())
     }
 }
 

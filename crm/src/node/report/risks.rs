@@ -112,9 +112,11 @@ impl Risks {
     pub(crate) fn on_host_problems(&mut self, member: &mut Member, mut problems: Vec<HostProblem>) -> Vec<ResourceId> {
         let is_active_unit = |problem: &HostProblem| matches!(problem.kind, HostFault::ActiveUnit(_));
         problems.retain(|problem| !is_active_unit(problem) || runs_only_elsewhere(member, &problem.resource));
-        let [before, now] = [&self.host, &problems].map(|all| {
-            BTreeSet::from_iter(all.iter().filter(|it| it.kind.describe_missing().is_some()).map(|it| &it.resource))
-        });
+        // Images have their own report.
+        let is_missing =
+            |it: &HostFault| it.describe_missing().is_some() && !matches!(it, HostFault::MissingImage { .. });
+        let [before, now] = [&self.host, &problems]
+            .map(|all| BTreeSet::from_iter(all.iter().filter(|it| is_missing(&it.kind)).map(|it| &it.resource)));
         let names = &member.cib().durable.service_names;
         let changed = before.symmetric_difference(&now).map(|it| names.service_of(it)).collect();
         (self.host, member.moved) = (problems, true);

@@ -76,8 +76,8 @@ pub struct Situation<'a> {
     pub is_cold_start: bool,
     /// Number of other primitives on each node, if `cib` has only a part of the cluster.
     pub others: Option<&'a BTreeMap<NodeId, u32>>,
-    /// Previous plan of the DC, if this is the situation for its next one.
-    pub previous: Option<&'a Arc<Schedule>>,
+    /// Nodes to which the DC has begun to move primitives, if this is the situation for its next plan.
+    pub targets: Option<&'a BTreeMap<String, String>>,
 }
 
 impl Situation<'_> {
@@ -98,7 +98,7 @@ impl Situation<'_> {
             tickets: site_tickets(self.cib),
             roll_outs: roll_out_progress(self.cib),
             last_choices: last_choice::rank_nodes(self.cib),
-            targets: self.previous.map(|it| it.targets()).unwrap_or_default(),
+            targets: self.targets.cloned().unwrap_or_default(),
         };
         failed_copies::avoid_failed_copies(&mut input, self.cib);
         links::avoid_missing_links(&mut input, self.cib);

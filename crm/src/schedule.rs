@@ -52,13 +52,6 @@ pub struct Schedule {
 }
 
 impl Schedule {
-    /// Returns the node of each primitive that this plan has not brought to rest.
-    pub(crate) fn targets(&self) -> BTreeMap<String, String> {
-        let is_open = |name: &ResourceId| self.unsettled.as_ref().is_none_or(|it| it.contains(name.as_str()));
-        let open = self.placement.iter().filter(|(name, _)| is_open(name));
-        open.filter_map(|(name, places)| Some((name.to_string(), places.first()?.node.to_string()))).collect()
-    }
-
     /// Returns this schedule, in which the plan of a part replaces the entries of its resources. The part must have
     /// all [unsettled](Schedule::unsettled) ones.
     pub(crate) fn replace(&self, scope: &Scope, mut part: Schedule) -> Schedule {

@@ -88,7 +88,7 @@ impl ClusterState {
             waiting_for_nodes: self.waiting,
             is_cold_start: false,
             others: None,
-            previous: None,
+            targets: None,
         }
     }
 

@@ -45,7 +45,7 @@ pub struct Situation {
     /// Nodes that resources avoid if they can.
     #[serde(default, skip_serializing_if = "LastChoices::is_empty")]
     pub last_choices: LastChoices,
-    /// Nodes on which the previous plan has placed primitives. Among equal nodes they win, so that a preview holds.
+    /// Nodes to which the previous plan moves primitives. Among equal nodes they win, so that a preview holds.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub targets: BTreeMap<String, String>,
 }

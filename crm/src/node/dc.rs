@@ -305,7 +305,8 @@ impl DcState {
 
     fn request_plan(&mut self, member: &mut Member, now: Moment) -> Option<SchedulerRequest> {
         let mut question = member.new_scheduler_request(now, Question::DcPlan).ok()?;
-        question.previous = self.planned.clone().filter(|_| !self.idle);
+        let last = member.questions.dc_plan.as_ref().filter(|_| !self.idle && self.planned.is_some());
+        question.targets = last.map(|it| it.next_targets()).unwrap_or_default();
         self.planned_for = Some(Arc::clone(&member.cib().definitions));
         for (node, resource, order) in self.engine.open_announcements() {
             question.ignore_order(node, resource, order);

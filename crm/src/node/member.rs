@@ -145,7 +145,7 @@ impl Member {
             waiting_for_nodes,
             is_cold_start,
             others: None,
-            previous: None,
+            targets: None,
         }))
     }
 

@@ -10,7 +10,6 @@ use crate::preview::rebalance::end_move;
 use crate::preview::what_if::{
     check_move, completed_move, plan_for_clients, preview_file, refusal_response, unsafe_refusal, with_reasons,
 };
-use crate::schedule::Schedule;
 use crate::shell::ClientId;
 use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
 use api::{OverrideEdit, Reboots, RefusedChange};
@@ -186,9 +185,8 @@ pub struct SchedulerRequest {
     is_cold_start: bool,
     #[serde(skip)]
     last_plan: Option<Arc<LastPlan>>,
-    /// Plan that the DC has run so far.
     #[serde(skip)]
-    pub(crate) previous: Option<Arc<Schedule>>,
+    pub(crate) targets: BTreeMap<String, String>,
     /// Part of the cluster that was planned; `None` for all.
     #[serde(skip)]
     part: Option<Part>,
@@ -218,7 +216,7 @@ impl SchedulerRequest {
             waiting_for_nodes: situation.waiting_for_nodes,
             is_cold_start: situation.is_cold_start,
             last_plan: None,
-            previous: None,
+            targets: BTreeMap::new(),
             part: None,
         }
     }
@@ -287,7 +285,7 @@ impl SchedulerRequest {
             waiting_for_nodes: self.waiting_for_nodes,
             is_cold_start: self.is_cold_start,
             others: None,
-            previous: self.previous.as_ref(),
+            targets: Some(&self.targets),
         }
     }
 

@@ -7,7 +7,7 @@
 use super::Situation;
 use crate::schedule::Schedule;
 use crate::summary::Rows;
-use cib::Cib;
+use cib::{Activity, Cib};
 use config::{NodeId, Scope};
 use membership::Quorum;
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,7 +24,7 @@ pub(crate) struct LastPlan {
     wall_ms: u64,
     waiting_for_nodes: bool,
     is_cold_start: bool,
-    previous: Option<Arc<Schedule>>,
+    targets: BTreeMap<String, String>,
 }
 
 /// Some components of the cluster.
@@ -69,7 +69,7 @@ impl LastPlan {
             wall_ms: situation.wall_ms,
             waiting_for_nodes: situation.waiting_for_nodes,
             is_cold_start: situation.is_cold_start,
-            previous: situation.previous.cloned(),
+            targets: situation.targets.cloned().unwrap_or_default(),
         }
     }
 
@@ -77,8 +77,23 @@ impl LastPlan {
     pub(crate) fn situation(&self) -> Situation<'_> {
         let LastPlan { cib, view: (members, dc, quorum), wall_ms, waiting_for_nodes, is_cold_start, .. } = self;
         let (wall_ms, waiting_for_nodes, is_cold_start) = (*wall_ms, *waiting_for_nodes, *is_cold_start);
-        let (dc, previous) = (dc.as_ref(), self.previous.as_ref());
-        Situation { cib, members, dc, quorum, wall_ms, waiting_for_nodes, is_cold_start, others: None, previous }
+        let (dc, targets) = (dc.as_ref(), Some(&self.targets));
+        Situation { cib, members, dc, quorum, wall_ms, waiting_for_nodes, is_cold_start, others: None, targets }
+    }
+
+    /// Returns the primitives whose move this plan begins or continues, each with its new node.
+    pub(crate) fn next_targets(&self) -> BTreeMap<String, String> {
+        let Schedule { placement, unsettled, .. } = &*self.schedule;
+        let open = placement.iter().filter(|(id, _)| unsettled.as_ref().is_none_or(|it| it.contains(id.as_str())));
+        let moving = open.filter_map(|(id, places)| {
+            let to = &places.first()?.node;
+            let runs_on =
+                |node: &NodeId| self.cib.history(node, id).is_some_and(|it| it.activity() == Activity::Active);
+            let leaves = || self.cib.status.nodes.iter().any(|(node, _)| node != to && runs_on(node));
+            (!runs_on(to) && (self.targets.contains_key(id.as_str()) || leaves()))
+                .then(|| (id.to_string(), to.to_string()))
+        });
+        moving.collect()
     }
 
     /// Returns `true` if this plan may depend on the pace of roll-outs.

@@ -53,7 +53,7 @@ impl Validation {
             waiting_for_nodes: false,
             is_cold_start: false,
             others: None,
-            previous: None,
+            targets: None,
         };
         let mut trial = Trial::new(&real);
         // The real change reports the refusal.

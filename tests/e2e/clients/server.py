@@ -2,6 +2,7 @@
 
 /etc/app/NAME.conf has the port. With a further word, the server runs but refuses all requests.
 """
+import contextlib
 import os
 import signal
 import socket
@@ -9,6 +10,7 @@ import socketserver
 import sys
 import threading
 
+IP_PKTINFO = 8
 NAME, UPSTREAM = sys.argv[1], sys.argv[2:]
 with open(f"/etc/app/{NAME}.conf", encoding="ascii") as conf:
     PORT, *REFUSES = conf.read().split()
@@ -31,14 +33,19 @@ class Page(socketserver.BaseRequestHandler):
                 os._exit(0)
 
 
-class Datagram(socketserver.BaseRequestHandler):
-    def handle(self) -> None:
-        number, own = self.request
-        if store(number):
-            own.sendto(number, self.client_address)
+def serve_datagrams() -> None:
+    """Replies from the address that the client has used."""
+    own = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+    own.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
+    own.bind(("", int(PORT)))
+    while True:
+        number, destination, _, client = own.recvmsg(99, 99)
+        with contextlib.suppress(OSError):
+            if store(number):
+                own.sendmsg([number], destination, 0, client)
 
 
 signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
 socketserver.TCPServer.allow_reuse_address = True
-threading.Thread(target=socketserver.UDPServer(("", int(PORT)), Datagram).serve_forever, daemon=True).start()
+threading.Thread(target=serve_datagrams, daemon=True).start()
 socketserver.ThreadingTCPServer(("", int(PORT)), Page).serve_forever()

@@ -191,10 +191,13 @@ impl SharedState {
             Err(verdict) => return verdict,
         };
         known.into_iter().for_each(release_scopes);
-        known.into_iter().filter(|it| it.is_alive()).for_each(|it| it.signal(Signal::SIGCONT));
-        // A program that ignores SIGTERM uses all of this time.
-        let extra_time =
-            if known.is_some_and(ProcessIdentity::handles_sigterm) { task.extra_time } else { Duration::ZERO };
+        let running = known.filter(|it| it.is_alive());
+        running.into_iter().for_each(|it| it.signal(Signal::SIGCONT));
+        // A program that ignores SIGTERM would use all of this time.
+        let extra_time = match running.filter(|_| !task.extra_time.is_zero()) {
+            Some(main) if !main.is_deaf_to_sigterm().await => task.extra_time,
+            _ => Duration::ZERO,
+        };
         let grace = task.timeout / 2 + extra_time;
         let time_limit = grace.as_secs().max(1);
         let (main, removal_grace) = match known {
@@ -455,6 +458,11 @@ fn is_absent(finished: &InvocationResult) -> bool {
 /// and sends the signal again, which process 1 ignores.
 async fn kill_if_deaf(main: Option<ProcessIdentity>, after: Duration) -> Infallible {
     sleep(after).await;
-    main.into_iter().filter(|it| it.is_alive() && !it.handles_sigterm()).for_each(|it| it.signal(Signal::SIGKILL));
+    if let Some(main) = main
+        && main.is_deaf_to_sigterm().await
+        && main.is_alive()
+    {
+        main.signal(Signal::SIGKILL);
+    }
     std::future::pending().await
 }

@@ -13,8 +13,9 @@ use tokio::io::unix::AsyncFd;
 /// Start time of a process whose state could not be read. It matches any other.
 const UNKNOWN_START: u64 = u64::MAX;
 
-/// Number of times that a process must be seen stopped, and the pause before each.
+/// Number of times that a process must be seen stopped, or deaf to SIGTERM, and the pause between them.
 const SUSPENSION_SAMPLES: u32 = 30;
+const DEAFNESS_SAMPLES: u32 = 6;
 const SAMPLE_PAUSE: Duration = Duration::from_millis(17);
 
 /// PID and start time of a process.
@@ -79,6 +80,18 @@ impl ProcessIdentity {
         // An init process such as tini waits in `sigtimedwait`, which unblocks its signals for that time.
         !status.contains("\nState:\tT")
             && (masks.into_iter().any(has_sigterm) || self.read("wchan").contains("sigtimedwait"))
+    }
+
+    /// Returns `true` if the process keeps ignoring SIGTERM. An init process seems to do so from the moment that it is
+    /// woken until it runs.
+    pub(super) async fn is_deaf_to_sigterm(self) -> bool {
+        for _ in 0..DEAFNESS_SAMPLES {
+            if self.handles_sigterm() {
+                return false;
+            }
+            tokio::time::sleep(SAMPLE_PAUSE).await;
+        }
+        true
     }
 
     /// Describes a main process that stays stopped, as after SIGSTOP. Of a wrapper such as a shell, the only child

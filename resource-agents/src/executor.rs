@@ -155,8 +155,8 @@ pub enum Output {
 pub struct ExecutorOptions {
     /// `OCF_ROOT`; scripts are in `OCF_ROOT/resource.d/PROVIDER/TYPE` (default `/usr/lib/ocf`).
     pub ocf_root: std::path::PathBuf,
-    /// Number of invocation slots: recurring monitors wait while this many invocations run (peer: node-action-limit, 2
-    /// x cores). Orders do not wait for these slots.
+    /// Number of invocation slots: recurring monitors wait while all are taken (peer: node-action-limit, 2 x cores).
+    /// Orders do not wait for these slots, and take at most half of them.
     pub parallel_invocations: usize,
 }
 
@@ -295,11 +295,10 @@ impl Executor {
     #[must_use]
     pub fn deadline(&self) -> Option<Instant> {
         let overdue = self.running.values().map(|running| running.deadline);
-        let free = self.running.len() < self.slots();
-        let due = self.queues.candidates().take_while(|_| free).filter_map(|(_, queue)| queue.next_due());
-        let has_room = !free && self.running.len() < self.slots() + MAX_EXTRA_ORDERS;
-        let held = self.queues.candidates().take_while(|_| has_room).filter_map(|(_, queue)| self.delayed_until(queue));
-        overdue.chain(due).chain(held).chain(self.search_deadline()).min()
+        let (is_free, has_room) = (self.has_free_slot(), self.has_room());
+        let queues = self.queues.candidates().take_while(|_| has_room);
+        let due = queues.filter_map(|(_, queue)| self.delayed_until(queue).or(queue.next_due().filter(|_| is_free)));
+        overdue.chain(due).chain(self.search_deadline()).min()
     }
 
     /// Returns the active recurring monitors by resource and interval.
@@ -349,6 +348,18 @@ impl Executor {
 
     fn slots(&self) -> usize {
         self.options.parallel_invocations.max(1)
+    }
+
+    /// Returns `true` if an order may start.
+    fn has_room(&self) -> bool {
+        self.running.len() < self.slots() + MAX_EXTRA_ORDERS
+    }
+
+    /// Returns `true` if a recurring monitor may start. Orders take at most half of the slots: a few starts that wait
+    /// for their services must not hide the failures of all others.
+    fn has_free_slot(&self) -> bool {
+        let orders = self.running.values().filter(|it| matches!(it.purpose, InvocationPurpose::Order(_))).count();
+        self.has_room() && self.running.len() - orders.saturating_sub(self.slots() / 2) < self.slots()
     }
 
     fn add_order(&mut self, now: Instant, order: OrderId, operation: Operation, out: &mut Vec<Output>) {
@@ -566,11 +577,11 @@ impl Executor {
             let able = self.queues.candidates().filter(|(_, queue)| !is_held(queue));
             let next = able.filter_map(|(name, queue)| Some((queue.next_invocation(now, early)?, name))).min();
             let Some((next, resource)) = next.map(|(next, name)| (next, name.clone())) else { return };
-            let most = match next {
-                NextInvocation::Order { .. } | NextInvocation::Asked { .. } => self.slots() + MAX_EXTRA_ORDERS,
-                NextInvocation::Monitor { .. } => self.slots(),
+            let may_start = match next {
+                NextInvocation::Order { .. } | NextInvocation::Asked { .. } => self.has_room(),
+                NextInvocation::Monitor { .. } => self.has_free_slot(),
             };
-            if self.running.len() >= most {
+            if !may_start {
                 return;
             }
             let queue = self.queues.open(&resource);

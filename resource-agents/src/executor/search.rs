@@ -182,7 +182,7 @@ impl Executor {
     /// Returns the time of the next check. The search uses at most one invocation slot, and only a free one.
     pub(super) fn search_deadline(&self) -> Option<Instant> {
         let is_searching = || self.running.values().any(|it| matches!(it.purpose, InvocationPurpose::Search { .. }));
-        self.search.due.filter(|_| self.running.len() < self.slots() && !is_searching())
+        self.search.due.filter(|_| self.has_free_slot() && !is_searching())
     }
 
     /// Requests a probe if a check has found its service started or stopped, or the node able to run it again. That it

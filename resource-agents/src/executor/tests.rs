@@ -294,6 +294,18 @@ fn monitors_wait_for_a_slot_and_orders_do_not() {
 }
 
 #[test]
+fn slow_starts_do_not_hide_the_end_of_another_service() {
+    let mut scenario = Scenario::new(2);
+    scenario.perform(1, monitor("web"));
+    scenario.exits(1, 0);
+    for (order, name) in (2..).zip(["a", "b", "c", "d"]) {
+        scenario.perform(order, start(name));
+    }
+    assert_eq!(scenario.step(Input::ServiceChanged(ResourceId::new("web").unwrap())), ["start 6 web monitor"]);
+    assert_eq!(scenario.exits(6, 7), ["report - web monitor not running"]);
+}
+
+#[test]
 fn no_order_waits_for_a_monitor_under_way_that_nobody_waits_for() {
     for name in [OperationName::Notify, OperationName::Reload, OperationName::Monitor] {
         let (mut scenario, word) = (Scenario::new(4), name.as_str());

@@ -123,6 +123,10 @@ impl Project<'_> {
             it.options.push(format!("--device={}", read_device(device)?));
         }
         read_engine_options(&mut it, &mut node)?;
+        if self.input.engine == Engine::Podman && it.options.iter().any(|it| it.ends_with(":host-gateway")) {
+            let step = "before version 4.7, podman knows the host only as host.containers.internal";
+            self.to_do.push(format!("check `host-gateway` of {service}: {step}"));
+        }
         self.leave_out_rest(service, node);
         self.names.insert(service.to_owned());
         it.env.iter().for_each(|(name, text)| self.find_passwords(service, name, text));

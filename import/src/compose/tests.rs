@@ -74,6 +74,13 @@ fn short_and_long_forms_are_converted() {
 }
 
 #[test]
+fn what_podman_may_refuse_is_named() {
+    let text = "services:\n a:\n  image: a\n  ports: ['1-2:1']\n  extra_hosts: ['outside:host-gateway']";
+    let to_do = convert(text, &[]).unwrap().to_do.concat();
+    assert!(to_do.contains("podman refuses a range") && to_do.contains("`host-gateway` of a"), "{to_do}");
+}
+
+#[test]
 fn what_is_left_out_is_listed_with_its_line() {
     let text = "x-base: &base {image: a, logging: {driver: local}}\nservices:\n  \
         web:\n    <<: *base\n    depends_on:\n      init: {condition: service_completed_successfully}\n      \

@@ -35,6 +35,17 @@ pub fn some() -> Result<(), String> {
     run(&["unit", "ocf", "podman", "SIGSTOP", "link", "firewall"].map(str::to_owned))
 }
 
+/// Shows that the laws notice what the faults of the table never cause.
+pub fn planted_faults() -> Result<(), String> {
+    let services = Vec::from_iter(services::ALL.iter().filter(|it| it.name == "program"));
+    faults::PLANTED.iter().try_for_each(|(law, fault)| {
+        let (_, violations) = laws::judge(&mut Site::start(&services)?, fault);
+        println!("{}: {violations:?}", fault.name);
+        let is_noticed = violations.iter().any(|it| it.starts_with(&format!("({law})")));
+        if is_noticed { Ok(()) } else { Err(format!("law ({law}) has missed {}", fault.name)) }
+    })
+}
+
 /// Runs the cells of the named services and faults, or of all if none is named, and prints the outages.
 pub fn run(names: &[String]) -> Result<(), String> {
     fn select<T>(rows: &'static [T], name: fn(&T) -> &str, names: &[String]) -> Vec<&'static T> {

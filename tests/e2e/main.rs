@@ -320,6 +320,7 @@ fn timed_tests() -> Vec<Test> {
             planned_work::reboots_and_roll_outs,
         ),
         ("clients: each service with each fault", Needs::Long(clients::FILES), || clients::run(&[])),
+        ("clients: the laws notice planted faults", Needs::Long(clients::FILES), clients::planted_faults),
         ("hosts: a restart of the switch", Needs::Root(failover::FILES), failover::switch_restart),
         (
             "hosts: incidents survive a restart of all hosts",

@@ -97,7 +97,7 @@ impl Part {
                 e2e(&["IPMI"]),
                 e2e(&["Redfish", "--skip=nightly"]),
             ],
-            Part::Clients => vec![e2e(&["clients: each service", "--nocapture"])],
+            Part::Clients => vec![e2e(&["[nightly, alone] clients:", "--nocapture"])],
             Part::Stacks => vec![e2e(&["[nightly, alone] stacks:", "--skip=NFS", "--skip=DRBD"])],
             Part::Storage => vec![e2e(&["stacks: NFS"]), e2e(&["stacks: PostgreSQL on DRBD"])],
             Part::Machines => vec![e2e(&["emulated machines:", "--nocapture"])],

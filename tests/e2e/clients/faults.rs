@@ -69,10 +69,7 @@ pub const ALL: &[Fault] = &[
         ..fault("link-everywhere", |it| set_links(it, &NODES, "down"))
     },
     fault("firewall", |it| on_victim(it, "nft flush ruleset")),
-    Fault {
-        repair: |it| on_victim(it, "iptables-save | grep -v '[.]222:' | iptables-restore"),
-        ..fault("saved-firewall", |it| on_victim(it, SAVED_FIREWALL))
-    },
+    fault("saved-firewall", |it| on_victim(it, SAVED_FIREWALL)),
     Fault {
         repair: |it| on_victim(it, "nft delete table inet strict"),
         ..fault("strict-firewall", |it| on_victim(it, STRICT_FIREWALL))
@@ -132,6 +129,15 @@ pub const ALL: &[Fault] = &[
         ..POWER_CUT
     },
 ];
+
+/// Faults that no cluster survives, each with the law that must notice it for the service `program`.
+pub const PLANTED: &[(char, Fault)] = &[
+    ('c', fault("second-copy", |it| it.shell(it.witness(), SECOND_COPY).map(drop))),
+    ('c', fault("lost-writes", |it| on_victim(it, ": >/srv/app/program"))),
+    ('d', fault("needless-fencing", |it| it.paceline(&format!("fencing fence {} --yes", it.victim)).map(drop))),
+];
+
+const SECOND_COPY: &str = "systemd-run /usr/bin/python3 /etc/app/server.py program";
 
 /// Replaces all rules with some that have no exception for the ports of the containers: the engines need none.
 const STRICT_FIREWALL: &str = "nft 'flush ruleset; table inet strict { chain in {

@@ -7,19 +7,19 @@ use crate::service::process_identity::ProcessIdentity;
 use crate::service::{SharedState, Verdict, ok};
 use config::{Container, Engine, ResourceId};
 use futures_util::future::OptionFuture;
-use resource_agents::{Exit, Invocation, OUTPUT_LIMIT, Outcome, ServiceTask};
+use resource_agents::{BoundPorts, Exit, Invocation, InvocationResult, OUTPUT_LIMIT, Outcome, ServiceTask};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::Instant;
 
 /// Script that prints the parts of rules that [`Rules`] reads. `nft` does not show the targets of all rules that
-/// `iptables` has written, and a host may lack either program. Saved rules can hide a later one for the same port.
+/// `iptables` has written, and a host may lack either program.
 const LIST_RULES: &str = r#"for list in iptables-save 'nft --terse list ruleset'; do
     rules=$($list) || [ $? = 127 ] || exit
-    printf '%s\n' "$rules" | awk -F' --to-destination ' 'NF > 1 && seen[$1]++ { $0 = "hidden=" $2 } 1' |
-        grep -oE -e '^hidden=.*|to-destination [^ ]*|dnat .*|^:(DOCKER |(INPUT|FORWARD) DROP)' \
-        -e 'hook input.* policy drop|^-A FORWARD .*-j (DOCKER|NETAVARK_FORWARD|CNI-FORWARD)' | sed 's/^-A.*-j/jump/' | uniq
+    printf '%s\n' "$rules" | grep -oE -e '^-A .* -j DNAT .*|dnat .*|^:(DOCKER |(INPUT|FORWARD) DROP)' \
+        -e 'hook input.* policy drop|^-A FORWARD .*-j (DOCKER|NETAVARK_FORWARD|CNI-FORWARD)' |
+        sed 's/^-A FORWARD.*-j/jump/' | uniq
 done; exit 0"#;
 
 /// Output of that script.
@@ -29,11 +29,6 @@ struct Rules(String);
 impl Rules {
     fn has_target(&self, targets: &[String]) -> bool {
         targets.iter().any(|it| self.0.contains(it))
-    }
-
-    fn hides(&self, targets: &[String]) -> bool {
-        let has = |start| targets.iter().any(|it| self.0.contains(&format!("{start}{}", it.trim())));
-        has("hidden=") && !has("to-destination ")
     }
 
     /// Returns `true` if the host drops forwarded packets, and has lost the exception for an engine.
@@ -61,15 +56,39 @@ const LISTING_TIMEOUT: Duration = Duration::from_secs(4);
 /// Time for which the monitors of all containers share one listing.
 const LISTING_AGE: Duration = Duration::from_secs(2);
 
-/// Option of `inspect` that prints the addresses of a container, each as the start of the target of a rule.
-const TARGETS_FORMAT: &str =
-    "--format={{range .NetworkSettings.Networks}}{{if .IPAddress}} {{.IPAddress}}:\n{{end}}{{end}}";
+/// Option of `inspect` that prints the parts of [`Forwarding`]: a line with the ports, and one for each target.
+const FORWARDING_FORMAT: &str = "--format={{json .NetworkSettings.Ports}}
+{{range .NetworkSettings.Networks}}{{if .IPAddress}} {{.IPAddress}}:\n{{end}}{{end}}";
+
+/// Rules that a container needs.
+#[derive(Default)]
+struct Forwarding {
+    ports: BoundPorts,
+    /// Addresses of the container, each as the start of the target of a rule. A container that needs no rules has none.
+    targets: Vec<String>,
+}
+
+impl Forwarding {
+    fn parse(text: &str) -> Forwarding {
+        let mut lines = text.lines().filter(|it| !it.is_empty());
+        let ports = lines.next().and_then(|it| serde_json::from_str(it).ok()).unwrap_or_default();
+        Forwarding { ports, targets: lines.map(str::to_owned).collect() }
+    }
+
+    fn delete_stale(&self, rules: &Rules) -> Option<String> {
+        self.ports.delete_stale_rules(&rules.0, &self.targets)
+    }
+
+    fn is_broken(&self, rules: &Rules, engine: Engine) -> bool {
+        !rules.has_target(&self.targets) || rules.blocks(engine) || self.delete_stale(rules).is_some()
+    }
+}
 
 /// Rules of the running containers.
 #[derive(Default)]
 pub(in crate::service) struct PublishedPorts {
-    /// Main process of each container, and the targets of its rules. A container that needs no rules has none.
-    targets: Mutex<BTreeMap<ResourceId, (ProcessIdentity, Vec<String>)>>,
+    /// Main process of each container, and its rules.
+    known: Mutex<BTreeMap<ResourceId, (ProcessIdentity, Arc<Forwarding>)>>,
     /// Last listing of the rules, and its time.
     listing: tokio::sync::Mutex<Option<(Instant, Rules)>>,
 }
@@ -81,62 +100,78 @@ impl SharedState {
         let Some(main) = main.filter(|_| !container.ports.is_empty() && nix::unistd::geteuid().is_root()) else {
             return ok();
         };
-        let (name, env) = (self.container_name(&task.resource), BTreeMap::new());
-        let call = |words: &[&str]| {
-            let args = words.iter().map(|it| (*it).to_owned()).collect();
-            self.run_engine(container, &env, args, task.timeout / 4)
+        let name = self.container_name(&task.resource);
+        let known = lock(&self.ports.known).get(&task.resource).filter(|it| it.0 == main).map(|it| it.1.clone());
+        let needs = match &known {
+            Some(needs) => needs.clone(),
+            None => {
+                match self.call_engine(task, container, &["container", "inspect", FORWARDING_FORMAT, &name]).await {
+                    found if found.exit != Exit::Code(0) => return ok(),
+                    found => Arc::new(Forwarding::parse(&found.stdout)),
+                }
+            }
         };
-        let known = lock(&self.ports.targets).get(&task.resource).filter(|it| it.0 == main).map(|it| it.1.clone());
-        let targets = match &known {
-            Some(targets) => targets.clone(),
-            None => match call(&["container", "inspect", TARGETS_FORMAT, &name]).await {
-                found if found.exit != Exit::Code(0) => return ok(),
-                found => found.stdout.lines().filter(|it| !it.is_empty()).map(str::to_owned).collect(),
-            },
-        };
-        let remember = |targets| lock(&self.ports.targets).insert(task.resource.clone(), (main, targets));
-        let is_lost = |it: &Rules| !it.has_target(&targets) || it.hides(&targets) || it.blocks(container.engine);
-        let Some(rules) = OptionFuture::from((!targets.is_empty()).then(|| self.find_rules(is_lost))).await.flatten()
-        else {
-            remember(targets);
+        let remember = |needs| lock(&self.ports.known).insert(task.resource.clone(), (main, needs));
+        let listing = (!needs.targets.is_empty()).then(|| self.find_rules(|it| needs.is_broken(it, container.engine)));
+        let Some(mut rules) = OptionFuture::from(listing).await.flatten() else {
+            remember(needs);
             return ok();
         };
-        let hidden = || (Outcome::Error, "older rules of the firewall lead its ports to another address".to_owned());
-        if rules.hides(&targets) {
-            return hidden();
-        }
         let lost = "the firewall has lost the rules for its ports";
-        if container.engine == Engine::Podman && !task.is_unmanaged {
-            let _turn = self.network_turn.lock().await;
-            // Once the exception for one network is back, the others would seem to have theirs.
-            let scope = if rules.has_target(&targets) { "--all" } else { &name };
-            call(&["network", "reload", scope]).await;
-            let Some(rules) = self.find_rules(is_lost).await else {
+        if !task.is_unmanaged {
+            let Some(left) = self.repair_rules(task, container, &needs).await else {
                 forget_flows(container).await;
-                remember(targets);
+                remember(needs);
                 // The next monitor ends the degraded state. Sending fails only while the daemon is shutting down.
                 let _ = self.changed.send(task.resource.clone());
                 return (Outcome::Degraded, format!("{lost}; they were restored"));
             };
-            if rules.hides(&targets) {
-                return hidden();
-            }
+            rules = left;
         }
-        let is_blocked = container.engine == Engine::Docker && rules.has_target(&targets);
+        if needs.delete_stale(&rules).is_some() {
+            return (Outcome::Error, "older rules of the firewall lead its ports to another address".to_owned());
+        }
+        let is_blocked = container.engine == Engine::Docker && rules.has_target(&needs.targets);
         if known.is_none() && !is_blocked {
             // The engine forwards ports in another way.
-            remember(Vec::new());
+            remember(Arc::default());
             return ok();
         }
         // The proxy replies to UDP from the address of the host, which clients of a virtual address refuse.
         let may_use_proxy = !is_blocked && !rules.filters_input() && resource_agents::udp_ports(container).is_empty();
         match container.engine {
-            Engine::Docker if may_use_proxy && has_proxy(&targets) => {
+            Engine::Docker if may_use_proxy && has_proxy(&needs.targets) => {
                 let effect = "clients reach it through Docker's proxy, but it reaches no other host";
                 (Outcome::Degraded, format!("{lost}: {effect}. To restore them, restart Docker there"))
             }
             _ => (Outcome::Error, lost.to_owned()),
         }
+    }
+
+    /// Deletes rules that lead the ports of a container elsewhere, and has podman write its own again. Returns the rules
+    /// if they still have a defect.
+    async fn repair_rules(&self, task: &ServiceTask, container: &Container, needs: &Forwarding) -> Option<Rules> {
+        let (_turn, name) = (self.network_turn.lock().await, self.container_name(&task.resource));
+        let find_defect = || self.find_rules(|it| needs.is_broken(it, container.engine));
+        let mut rules = find_defect().await?;
+        if let stdin @ Some(_) = needs.delete_stale(&rules) {
+            tracing::warn!("deleting rules of the firewall that lead the ports of {} elsewhere", task.resource);
+            let restore = Invocation::shell("iptables-restore --wait --noflush", LISTING_TIMEOUT);
+            run(Invocation { stdin, ..restore }, &self.options.runner).await;
+            rules = find_defect().await?;
+        }
+        if container.engine == Engine::Docker {
+            return Some(rules);
+        }
+        // Once the exception for one network is back, the others would seem to have theirs.
+        let scope = if rules.has_target(&needs.targets) { "--all" } else { &name };
+        self.call_engine(task, container, &["network", "reload", scope]).await;
+        find_defect().await
+    }
+
+    async fn call_engine(&self, task: &ServiceTask, container: &Container, words: &[&str]) -> InvocationResult {
+        let args = words.iter().map(|it| (*it).to_owned()).collect();
+        self.run_engine(container, &BTreeMap::new(), args, task.timeout / 4).await
     }
 
     /// Restarts Docker if it has lost the rules that a container with ports needs. A missing chain counts only after a

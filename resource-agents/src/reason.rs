@@ -47,7 +47,8 @@ fn without_usage(text: &str) -> Vec<&str> {
         synopsis = words.starts_with("usage:") || synopsis && line.starts_with([' ', '\t']) && !words.is_empty();
         let advice = words.starts_with("tip:")
             || words.contains("for usage")
-            || words.contains("--help") && (words.starts_with("try ") || words.starts_with("for more information"));
+            || words.contains("--help")
+                && ["try ", "run '", "see '", "for more information"].iter().any(|it| words.starts_with(it));
         !synopsis && !advice
     });
     messages.collect()
@@ -102,6 +103,8 @@ mod tests {
         assert_eq!(reason_of(clap).unwrap(), "error: unexpected argument '-z' found");
         let argparse = "usage: agent [-h] --ip IP\n             --port PORT\nagent: error: --ip is missing\n";
         assert_eq!(reason_of(argparse).unwrap(), "agent: error: --ip is missing");
+        let docker = "docker: iptables failed\n\nRun 'docker run --help' for more information\n";
+        assert_eq!(reason_of(docker).unwrap(), "docker: iptables failed");
         let gnu = "ls: unrecognized option '--x'\nTry 'ls --help' for more information.\n";
         assert_eq!(reason_of(gnu).unwrap(), "ls: unrecognized option '--x'");
         assert_eq!(reason_of("Usage: agent start|stop\n").unwrap(), "Usage: agent start|stop", "better than nothing");

@@ -1,11 +1,11 @@
-//! Finds rules in the firewall that lead the ports of a container to an earlier one. A firewall loads such rules if they
-//! were saved while that one ran, and the engines only add theirs behind them.
+//! Finds rules in the firewall that lead the ports of a container to an earlier one. A firewall loads such rules if
+//! they were saved while that one ran, and the engines only add theirs behind them.
 
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
-/// Beginnings of the rules with which the engines forward ports.
-const ENGINE_RULES: [&str; 3] = ["-A DOCKER ", "-A NETAVARK-DN-", "-A CNI-DN-"];
+/// Beginnings of the rules with which the engines forward ports. Those of CNI may belong to a pod of Kubernetes.
+const ENGINE_RULES: [&str; 2] = ["-A DOCKER ", "-A NETAVARK-DN-"];
 
 /// Ports of the host by the port and protocol of the container, as its engine reports them. The engine has bound them,
 /// so no other container uses them.

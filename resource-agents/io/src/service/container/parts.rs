@@ -14,7 +14,7 @@ impl SharedState {
     ) -> Verdict {
         let began = Instant::now();
         let rest = || ServiceTask { timeout: task.timeout.saturating_sub(began.elapsed()), ..task.clone() };
-        self.restore_docker_rules(container, false, task.timeout).await;
+        self.restore_docker_rules(task, container, false).await;
         let mut verdict = self.change_address(ServiceAction::Start, task, container).await;
         if let (Outcome::Ok, Some(agent)) = (verdict.0, &task.agent) {
             verdict = self.start_container(task, container).await;
@@ -24,7 +24,7 @@ impl SharedState {
         }
         if verdict.0 == Outcome::Ok {
             verdict = self.start_until_ready(&rest()).await;
-            if verdict.0 == Outcome::Error && self.restore_docker_rules(container, true, rest().timeout).await {
+            if verdict.0 == Outcome::Error && self.restore_docker_rules(&rest(), container, true).await {
                 verdict = self.start_until_ready(&rest()).await;
             }
         }

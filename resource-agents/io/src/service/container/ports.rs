@@ -17,9 +17,9 @@ use tokio::time::Instant;
 /// `iptables` has written, and a host may lack either program.
 const LIST_RULES: &str = r#"for list in iptables-save 'nft --terse list ruleset'; do
     rules=$($list) || [ $? = 127 ] || exit
-    printf '%s\n' "$rules" | grep -oE -e '^-A .* -j DNAT .*|dnat .*|^:(DOCKER |(INPUT|FORWARD) DROP)' \
-        -e 'hook input.* policy drop|^-A FORWARD .*-j (DOCKER|NETAVARK_FORWARD|CNI-FORWARD)' |
-        sed 's/^-A FORWARD.*-j/jump/' | uniq
+    printf '%s\n' "$rules" | grep -oE -e '^-A (DOCKER |NETAVARK-DN-).*-j DNAT .*|to-destination [^ ]*|dnat .*' \
+        -e '^:(DOCKER |(INPUT|FORWARD) DROP)|hook input.* policy drop' \
+        -e '^-A FORWARD .*-j (DOCKER|NETAVARK_FORWARD|CNI-FORWARD)' | sed 's/^-A FORWARD.*-j/jump/'
 done; exit 0"#;
 
 /// Output of that script.
@@ -49,6 +49,9 @@ impl Rules {
         self.0.contains(":INPUT DROP") || self.0.contains("hook input")
     }
 }
+
+/// Without the reset, the fourth start in a minute would leave Docker stopped.
+const RESTART_DOCKER: &str = "systemctl reset-failed docker.service; systemctl try-restart docker.service";
 
 /// Timeout for the script.
 const LISTING_TIMEOUT: Duration = Duration::from_secs(4);
@@ -102,18 +105,17 @@ impl SharedState {
         };
         let name = self.container_name(&task.resource);
         let known = lock(&self.ports.known).get(&task.resource).filter(|it| it.0 == main).map(|it| it.1.clone());
-        let needs = match &known {
-            Some(needs) => needs.clone(),
-            None => {
-                match self.call_engine(task, container, &["container", "inspect", FORWARDING_FORMAT, &name]).await {
-                    found if found.exit != Exit::Code(0) => return ok(),
-                    found => Arc::new(Forwarding::parse(&found.stdout)),
-                }
-            }
-        };
+        if let Some(needs) = &known
+            && self.find_defect(needs, container).await.is_none()
+        {
+            return ok();
+        }
+        // An operator may have connected the container to another network since.
+        let found = self.call_engine(task, container, &["container", "inspect", FORWARDING_FORMAT, &name]).await;
+        let found = (found.exit == Exit::Code(0)).then(|| Arc::new(Forwarding::parse(&found.stdout)));
+        let Some(needs) = found.or(known.clone()) else { return ok() };
         let remember = |needs| lock(&self.ports.known).insert(task.resource.clone(), (main, needs));
-        let listing = (!needs.targets.is_empty()).then(|| self.find_rules(|it| needs.is_broken(it, container.engine)));
-        let Some(mut rules) = OptionFuture::from(listing).await.flatten() else {
+        let Some(mut rules) = self.find_defect(&needs, container).await else {
             remember(needs);
             return ok();
         };
@@ -148,11 +150,11 @@ impl SharedState {
         }
     }
 
-    /// Deletes rules that lead the ports of a container elsewhere, and has podman write its own again. Returns the rules
-    /// if they still have a defect.
+    /// Deletes rules that lead the ports of a container elsewhere, and has podman write its own again. Returns the
+    /// rules if they still have a defect.
     async fn repair_rules(&self, task: &ServiceTask, container: &Container, needs: &Forwarding) -> Option<Rules> {
         let (_turn, name) = (self.network_turn.lock().await, self.container_name(&task.resource));
-        let find_defect = || self.find_rules(|it| needs.is_broken(it, container.engine));
+        let find_defect = || self.find_defect(needs, container);
         let mut rules = find_defect().await?;
         if let stdin @ Some(_) = needs.delete_stale(&rules) {
             tracing::warn!("deleting rules of the firewall that lead the ports of {} elsewhere", task.resource);
@@ -169,6 +171,12 @@ impl SharedState {
         find_defect().await
     }
 
+    /// Returns the rules if they do not forward the ports of a container.
+    async fn find_defect(&self, needs: &Forwarding, container: &Container) -> Option<Rules> {
+        (!needs.targets.is_empty()).then_some(())?;
+        self.find_rules(|it| needs.is_broken(it, container.engine)).await
+    }
+
     async fn call_engine(&self, task: &ServiceTask, container: &Container, words: &[&str]) -> InvocationResult {
         let args = words.iter().map(|it| (*it).to_owned()).collect();
         self.run_engine(container, &BTreeMap::new(), args, task.timeout / 4).await
@@ -177,17 +185,24 @@ impl SharedState {
     /// Restarts Docker if it has lost the rules that a container with ports needs. A missing chain counts only after a
     /// failed start: it may use none. Returns `true` if they are back. A restart would end all its containers, so it
     /// needs an engine without any.
-    pub(super) async fn restore_docker_rules(&self, container: &Container, has_failed: bool, limit: Duration) -> bool {
+    pub(super) async fn restore_docker_rules(
+        &self,
+        task: &ServiceTask,
+        container: &Container,
+        has_failed: bool,
+    ) -> bool {
         let is_lost = |it: &Rules| if it.has_docker_chain() { it.blocks(Engine::Docker) } else { has_failed };
         let lacks_rules = async || self.find_rules(is_lost).await.is_some();
         if container.engine != Engine::Docker || container.ports.is_empty() || !lacks_rules().await {
             return false;
         }
+        // If Docker does not return, nothing could show any more that the failed start has left no container.
+        OptionFuture::from(has_failed.then(|| self.stop_container(task, container))).await;
         let _turn = self.network_turn.lock().await;
-        let running = self.run_engine(container, &BTreeMap::new(), vec!["ps".into(), "--quiet".into()], limit).await;
+        let running = self.call_engine(task, container, &["ps", "--quiet"]).await;
         if running.exit == Exit::Code(0) && running.stdout.trim().is_empty() && lacks_rules().await {
             tracing::warn!("restarting Docker, which runs no container and has lost its rules in the firewall");
-            run(Invocation::shell("systemctl try-restart docker.service", limit), &self.options.runner).await;
+            run(Invocation::shell(RESTART_DOCKER, task.timeout), &self.options.runner).await;
         }
         !lacks_rules().await
     }

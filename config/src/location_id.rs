@@ -40,6 +40,8 @@ choice! {
         FailedPrerequisite = "paceline failed prerequisite",
         /// The node has no link to the network of an address.
         NoLink = "paceline no link",
+        /// The node lacks the image of a container.
+        NoImage = "paceline no image",
         /// The resource was not given to a remote node.
         NotGiven = "not given to this remote node",
     }

@@ -25,6 +25,7 @@ pub(crate) use call::build_single_call;
 pub(crate) use healthy_time::min_healthy_ms;
 pub(crate) use hold::pause::after_failed_move;
 pub(crate) use partial::{LastPlan, Part};
+pub(crate) use prepare::images::anticipate_probes;
 pub(crate) use prepare::instances::{CloneState, Instance, compare_definitions, read_clones};
 pub(crate) use prepare::roll_out;
 pub(crate) use prepare::settings::{Settings, settings_at, unmanaged_at};

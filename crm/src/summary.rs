@@ -13,7 +13,7 @@ mod wanted;
 
 pub(crate) use derive::{SummaryContext, cluster_activity, end_maintenance, is_disabled, is_managed, manage_command};
 pub(crate) use misplaced::{leave_obstacles, misplaced_resources};
-pub(crate) use replication::promotion_losses;
+pub(crate) use replication::{promotion_losses, standby_lag};
 use resource::agent_error;
 pub(crate) use risks::cluster_risks;
 pub(crate) use rows::{Rows, derive_rows};

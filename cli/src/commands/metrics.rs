@@ -104,7 +104,7 @@ fn other_page(uri: &Uri, context: &Context<'_>) -> (StatusCode, String) {
     let Ok(request @ ControlRequest::Health { .. }) =
         ControlRequest::from_http(uri.path(), uri.query().unwrap_or_default(), b"")
     else {
-        return (StatusCode::BAD_REQUEST, "expected /health or /health?resource=NAME\n".to_owned());
+        return (StatusCode::BAD_REQUEST, "expected /health[?resource=NAME[&lag=BYTES]]\n".to_owned());
     };
     let Ok(response) = context.connect().and_then(|mut client| client.request(&request, REPLY_TIMEOUT)) else {
         return (StatusCode::SERVICE_UNAVAILABLE, "the daemon does not reply\n".to_owned());

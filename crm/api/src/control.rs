@@ -393,6 +393,9 @@ pub enum ControlRequest {
     Health {
         /// Resource that must also run on this node; if it is promotable, in the promoted role.
         resource: Option<ResourceId>,
+        /// Number of bytes. With it, `resource` must be a standby here that lags at most so far behind its primary.
+        #[serde(default, deserialize_with = "from_optional_text", skip_serializing_if = "Option::is_none")]
+        lag: Option<u64>,
     },
     /// Returns the effects of a change, or its refusal. Clients write it as `"dry_run": true` in that request.
     #[schemars(skip)]

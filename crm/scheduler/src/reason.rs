@@ -310,6 +310,7 @@ pub(crate) fn describe_location(id: &LocationId) -> String {
         Addition::Unarmed => "a watchdog that is not armed",
         Addition::FailedPrerequisite => "the failure of a resource that it needs",
         Addition::Failing => "a crash loop or a failed start",
+        Addition::NoImage => "a missing image",
         Addition::NoLink => "a network interface without a link",
         Addition::Job => "a running job",
         Addition::RollOut => "a roll-out",

@@ -88,7 +88,9 @@ impl Node {
                 ControlRequest::ApplyOffline { .. } => Err(offline_refusal()),
                 request => dry_run::request(member, now, client, request),
             },
-            ControlRequest::Health { resource } => queries::health_response(member, own, resource.as_ref()).map(Some),
+            ControlRequest::Health { resource, lag } => {
+                queries::health_response(member, own, resource.as_ref(), lag).map(Some)
+            }
             ControlRequest::MissedIncidents => self.incidents.request(member, now.at, client),
             ControlRequest::Query { node, query } => {
                 self.queries.request(member.cib(), now, client, self.remote.node_of(client), node, query)

@@ -3,6 +3,7 @@
 pub(super) mod configuration;
 pub(super) mod failed_copies;
 pub(super) mod guest;
+pub(super) mod images;
 pub(super) mod instances;
 pub(super) mod last_choice;
 pub(super) mod links;

@@ -27,6 +27,13 @@ fn find_kind(cib: &Cib, resource: &ResourceId) -> Option<&'static BuiltIn> {
     cib.definitions.resources.get(resource)?.built_in()
 }
 
+/// Returns the number of bytes that an instance lags behind its primary, if it is a standby that replicates.
+pub(crate) fn standby_lag(cib: &Cib, resource: &ResourceId, node: &NodeId) -> Option<u64> {
+    let (.., own) = reports::<Replication>(cib, REPLICATION).find(|it| it.0 == *resource && it.1 == node)?;
+    let (.., lags) = reports::<Lags>(cib, REPLICATION_LAG).find(|it| it.0 == *resource)?;
+    lags.get(node).copied().filter(|_| own.state == ReplicationState::Standby)
+}
+
 /// Adds the reports to the instances.
 pub(super) fn add_replication(cib: &Cib, rows: &mut [ResourceSummary]) {
     let lags = Vec::from_iter(reports::<Lags>(cib, REPLICATION_LAG));

@@ -78,11 +78,8 @@ impl Nodes {
         failures.map(|failure| failure.last_wall_ms).max()
     }
 
-    pub(crate) fn instances(
-        &self,
-        resource: &ResourceId,
-        node: &NodeId,
-    ) -> impl Iterator<Item = (&ResourceId, &History)> {
+    /// Returns the histories of a resource, or of its instances, on a node.
+    pub fn instances(&self, resource: &ResourceId, node: &NodeId) -> impl Iterator<Item = (&ResourceId, &History)> {
         self.0.get(node).into_iter().flat_map(|status| status.resources.instances(resource.base_name()))
     }
 

@@ -145,6 +145,7 @@ impl Explainer<'_, '_> {
             }
             Addition::OutdatedCopy => ("drbdadm status", "shows the resync, after which it can be promoted"),
             Addition::Unarmed => ("journalctl -u pacelined", "shows on that node why it is not armed"),
+            Addition::NoImage => ("paceline status", "shows how that node gets the image"),
             Addition::NoLink => ("ip link", "shows on that node which interface has no link"),
             Addition::RollOut => ("paceline status", "shows what the roll-out waits for"),
             Addition::Rebalance => ("paceline resource rebalance --cancel", "ends the rebalance"),

@@ -2,8 +2,9 @@
 
 use crate::node::Member;
 use crate::node::member::clients::unsynced_refusal;
-use crate::planning::remote_hosts;
+use crate::planning::{anticipate_probes, remote_hosts};
 use crate::shell::Moment;
+use crate::summary::standby_lag;
 use api::RefusedChange;
 use api::control::{ControlResponse, NodeReport, QuorumSetting, Refusal};
 use config::{NodeId, NodeMode, ResourceId};
@@ -11,7 +12,8 @@ use std::cell::LazyCell;
 
 /// Returns the present input of the scheduler as JSON.
 pub(crate) fn situation_response(member: &Member, now: Moment) -> Result<ControlResponse, RefusedChange> {
-    let situation = member.with_situation(now, |situation| situation.for_scheduler())?;
+    let mut situation = member.with_situation(now, |situation| situation.for_scheduler())?;
+    anticipate_probes(&mut situation, member.cib());
     match serde_json::to_value(&situation) {
         Ok(situation) => Ok(ControlResponse::Situation { situation }),
         Err(error) => {
@@ -133,15 +135,37 @@ pub(crate) fn revocations_response(member: &Member) -> Result<ControlResponse, R
     })
 }
 
+fn check_standby(
+    member: &Member,
+    node: &NodeId,
+    resource: Option<&ResourceId>,
+    max_lag: u64,
+) -> Result<(), RefusedChange> {
+    let resource =
+        resource.ok_or_else(|| RefusedChange::new(Refusal::Invalid, "`lag` needs `resource`".to_owned(), None))?;
+    let lag = member.cib().definitions.primitives(resource).iter().find_map(|it| standby_lag(member.cib(), it, node));
+    let why = match lag {
+        Some(lag) if lag <= max_lag => return Ok(()),
+        Some(lag) => format!("{resource} on {node} is {lag} bytes behind its primary"),
+        None => format!("{resource} on {node} is no standby that replicates"),
+    };
+    Err(RefusedChange::new(Refusal::Unavailable, why, None))
+}
+
 /// Checks that a node has quorum, and runs a resource. While the members change, a running resource is enough.
 pub(crate) fn health_response(
     member: &Member,
     node: &NodeId,
     resource: Option<&ResourceId>,
+    max_lag: Option<u64>,
 ) -> Result<ControlResponse, RefusedChange> {
     resource.iter().try_for_each(|it| member.cib().cluster().check_resource(it))?;
     if !member.quorum().map_or(resource.is_some(), membership::Quorum::keeps_services) {
         return Err(RefusedChange::new(Refusal::NotQuorate, format!("{node} has no quorum"), None));
+    }
+    if let Some(max_lag) = max_lag {
+        return check_standby(member, node, resource, max_lag)
+            .map(|()| ControlResponse::done(member.revision(), false));
     }
     let Some(resource) = resource.filter(|it| !member.cib().jobs().runs_well(it, node)) else {
         return Ok(ControlResponse::done(member.revision(), false));

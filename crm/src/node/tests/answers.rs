@@ -56,7 +56,7 @@ fn a_node_is_healthy_for_a_resource_only_while_it_runs_there() {
     let mut cluster = Cluster::idle(THREE, &service("web"));
     let statuses = |cluster: &mut Cluster, name: Option<&str>| {
         ["alpha", "beta"]
-            .map(|on| cluster.ask(on, ControlRequest::Health { resource: name.map(resource) }).http_status())
+            .map(|on| cluster.ask(on, ControlRequest::Health { resource: name.map(resource), lag: None }).http_status())
     };
     assert_eq!(
         [None, Some("web"), Some("none")].map(|it| statuses(&mut cluster, it)),

@@ -3,6 +3,7 @@
 use super::THREE;
 use super::cluster::{Cluster, node, resource, service};
 use crate::node::Input;
+use api::control::ControlRequest;
 use api::image::FoundImage;
 use api::risk::{HostFault, HostProblem};
 
@@ -23,6 +24,17 @@ fn a_node_without_an_agent_is_not_tried_until_it_has_it_again() {
     cluster.step(&node("beta"), Input::HostProblems(Vec::new()));
     cluster.settle();
     assert_eq!(cluster.place("web").as_deref(), Some("beta"), "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_simulation_knows_of_a_missing_image_before_any_probe() {
+    let mut cluster = Cluster::idle(THREE, "[resources.shop]\nimage = 'shop:1'\nprefer = { alpha = 100 }\n");
+    let mut bans_after = |on: &str| {
+        cluster.step(&node(on), Input::Images([FoundImage { name: "shop:1".into(), ..FoundImage::default() }].into()));
+        cluster.settle();
+        format!("{:?}", cluster.ask("gamma", ControlRequest::Situation)).matches("paceline no image").count()
+    };
+    assert_eq!(["alpha", "beta"].map(&mut bans_after), [0, 1], "the running container stays");
 }
 
 #[test]

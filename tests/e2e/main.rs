@@ -32,7 +32,7 @@ use nodes::{
     addresses, arbiter, blackout, change, daemon_restart, disk, failover, joining, pause, reboot, recovery, releases,
     remote, remote_hosts, ring, terms,
 };
-use postgresql::{faults, guide, hostile, production, tls};
+use postgresql::{faults, guide, hostile, production, tls, usage};
 use random::{chaos, drawn};
 use services::{
     agent_calls, agents, broker, calls, compose, database, debian_units, drbd, jobs, network_managers as managers,
@@ -161,6 +161,8 @@ fn untimed_tests() -> Vec<Test> {
         ("postgresql: an existing database", Needs::Long(postgresql::FILES), guide::existing_database),
         ("postgresql: faults of hosts", Needs::Long(postgresql::FILES), || faults::of_hosts("")),
         ("postgresql: faults of instances", Needs::Long(postgresql::FILES), || faults::of_instances("")),
+        ("postgresql: everyday use", Needs::Long(postgresql::FILES), || usage::everyday("")),
+        ("postgresql: an old disk", Needs::Long(postgresql::FILES), usage::old_disk),
         ("postgresql: full disks", Needs::Long(postgresql::FILES), faults::full_disks),
         ("postgresql: a forced promotion", Needs::Long(postgresql::FILES), faults::forced),
         ("postgresql: two instances", Needs::Long(postgresql::FILES), faults::two_instances),
@@ -178,6 +180,7 @@ fn untimed_tests() -> Vec<Test> {
             faults::with_version_18(production::archive_and_slots)
         }),
         ("postgresql: random faults", Needs::Long(postgresql::FILES_OF_TOOLS), || postgresql::random::run(&[])),
+        ("postgresql 18: everyday use", Needs::Long(postgresql::FILES_18), || faults::with_version_18(usage::everyday)),
         ("postgresql 18: impostors", Needs::Long(postgresql::FILES_18), || faults::with_version_18(tls::impostors)),
         ("postgresql 18: faults of hosts", Needs::Long(postgresql::FILES_18), || {
             faults::with_version_18(faults::of_hosts)

@@ -11,6 +11,7 @@ pub mod random;
 pub mod sites;
 mod subscriber;
 pub mod tls;
+pub mod usage;
 pub mod writer;
 
 pub use database::{FILES, FILES_18, FILES_OF_TOOLS};

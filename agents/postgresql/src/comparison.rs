@@ -1,9 +1,12 @@
 //! Finds the instance that has every acknowledged write.
 
-use crate::{Nodes, Position};
+use crate::{History, Nodes, Position};
 use config::NodeId;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of [closed timelines](Record::closed).
+const MAX_CLOSED: usize = 32;
 
 /// Knowledge about a database that a quorum of the cluster stores.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -18,6 +21,25 @@ pub struct Record {
     pub reached: Position,
     /// Standbys that may confirm writes; empty if only the primary is known to have them all.
     pub standbys: Nodes,
+    /// Last timelines whose end was taken from their own primary. A longer log on one of them shows that this primary
+    /// had lost writes, as after a restore of its disk.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub closed: BTreeSet<u32>,
+}
+
+impl Record {
+    /// Returns the closed timelines after a promotion with the log of `source`, up to this end.
+    #[must_use]
+    pub fn closed_after(&self, source: &NodeId, end: Position) -> BTreeSet<u32> {
+        let last = (*source == self.primary && end.timeline == self.timeline).then_some(self.timeline);
+        self.closed.iter().copied().chain(last).rev().take(MAX_CLOSED).collect()
+    }
+
+    /// Returns `true` if a log with this end has writes that the primary must have, but lacks.
+    #[must_use]
+    pub fn is_refuted_by(&self, end: Position, primary: &History) -> bool {
+        self.closed.contains(&end.timeline) && primary.end_of(end.timeline).is_some_and(|it| it < end.lsn)
+    }
 }
 
 /// Content of the data directory of an instance.
@@ -99,7 +121,8 @@ mod tests {
         let [a, b, c] = ["a", "b", "c"].map(|name| NodeId::new(name).unwrap());
         let all = Nodes::from([a.clone(), b.clone(), c.clone()]);
         let at = |timeline, lsn| Position { timeline, lsn: Lsn(lsn) };
-        let record = Record { system: 1, primary: a, timeline: 2, reached: at(2, 5), standbys: [b, c].into() };
+        let (standbys, closed) = ([b, c].into(), BTreeSet::new());
+        let record = Record { system: 1, primary: a, timeline: 2, reached: at(2, 5), standbys, closed };
         let data = |(system, timeline, lsn)| {
             if system == 0 { Data::Empty } else { Data::Log { system, end: at(timeline, lsn) } }
         };

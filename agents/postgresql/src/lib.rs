@@ -18,6 +18,9 @@
 //! (2) true. Only instances whose log has left the history of the running, recorded primary are rewound. By (1), they
 //! discard no acknowledged write.
 //!
+//! A primary whose disk was restored breaks (1). If it is promoted while its standbys are away, their longer logs show
+//! that later ([`Record::is_refuted_by`]), and are kept.
+//!
 //! `model.rs` checks all sequences of these steps and of faults, up to a size.
 
 mod archive;

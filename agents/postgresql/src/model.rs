@@ -1,6 +1,6 @@
 //! Exhaustive test of [`compare`] and [`Synchronous`] together, with a model of PostgreSQL.
 
-use crate::{Comparison, Data, Lsn, Nodes, Position, Progress, Record, Synchronous, compare};
+use crate::{Comparison, Data, History, Lsn, Nodes, Position, Progress, Record, Synchronous, compare};
 use config::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,6 +24,11 @@ struct World {
 
 fn end(log: &Log) -> Position {
     Position { timeline: log.last().copied().unwrap_or(0).into(), lsn: Lsn(log.len() as u64) }
+}
+
+fn history(log: &Log) -> History {
+    let switches = (1..log.len()).filter(|at| log[at - 1] != log[*at]);
+    History::parse(&String::from_iter(switches.map(|at| format!("{} 0/{at:X}\n", log[at - 1]))), end(log))
 }
 
 fn subsets<T: Clone>(all: &[T]) -> impl Iterator<Item = Vec<T>> {
@@ -67,6 +72,14 @@ impl World {
         next
     }
 
+    /// Returns an error if a standby would refuse a rewind, although no disk has lost anything.
+    fn check_closed_timelines(&self) -> Result<(), String> {
+        let Some((agent, _)) = &self.primary else { return Ok(()) };
+        let history = history(&self.logs[&agent.record.primary]);
+        let refuting = self.logs.iter().find(|(_, log)| agent.record.is_refuted_by(end(log), &history));
+        refuting.map_or(Ok(()), |(node, _)| Err(format!("{node} refuses its rewind in {self:?}")))
+    }
+
     /// Acknowledges all writes that the server may acknowledge.
     fn acknowledge(&mut self) {
         let Some((agent, used)) = &self.primary else { return };
@@ -95,7 +108,7 @@ impl World {
                 } else if !log.starts_with(&self.acknowledged) {
                     return Err(format!("{node} loses a write among {present:?} in {self:?}"));
                 } else if self.promotions_left > 0 {
-                    next.extend(self.promotions(node));
+                    next.extend(self.promotions(node, self.stored.closed_after(&source, needed)));
                 }
             }
         }
@@ -103,11 +116,11 @@ impl World {
     }
 
     /// Returns the worlds in which a promotion ends after its record, and in which it succeeds.
-    fn promotions(&self, node: &NodeId) -> [World; 2] {
+    fn promotions(&self, node: &NodeId, closed: BTreeSet<u32>) -> [World; 2] {
         let (log, timeline) = (&self.logs[node], self.stored.timeline + 1);
         let others = Nodes::from_iter(self.logs.keys().filter(|it| *it != node).cloned());
         let agent = Synchronous::new(
-            Record { primary: node.clone(), timeline, reached: end(log), ..self.stored.clone() },
+            Record { primary: node.clone(), timeline, reached: end(log), closed, ..self.stored.clone() },
             others.clone(),
         );
         let recorded = self.with(|it| (it.stored, it.promotions_left) = (agent.record.clone(), it.promotions_left - 1));
@@ -124,13 +137,15 @@ impl World {
 fn explore(nodes: usize, writes_left: u8, promotions_left: u8, compare: Compare) -> Result<usize, String> {
     let name = |at| NodeId::new(&format!("n{at}")).unwrap();
     let logs = (0..nodes).map(|at| (name(at), vec![1])).collect();
-    let stored = Record { system: 1, primary: name(0), timeline: 1, reached: end(&vec![1]), standbys: Nodes::new() };
+    let (standbys, closed) = Default::default();
+    let stored = Record { system: 1, primary: name(0), timeline: 1, reached: end(&vec![1]), standbys, closed };
     let start = World { logs, stored, primary: None, acknowledged: vec![1], writes_left, promotions_left };
     // At first, all nodes are alike.
-    let (mut seen, mut next) = (BTreeSet::new(), Vec::from(start.promotions(&name(0))));
+    let (mut seen, mut next) = (BTreeSet::new(), Vec::from(start.promotions(&name(0), BTreeSet::new())));
     while let Some(mut world) = next.pop() {
         world.acknowledge();
         if seen.insert(world.clone()) {
+            world.check_closed_timelines()?;
             next.extend(match &world.primary {
                 Some((agent, used)) => world.steps_with_primary(agent, used),
                 None => world.steps_without_primary(compare)?,

@@ -23,6 +23,8 @@ pub struct PrimaryLog {
 pub struct StuckStandby {
     /// Ends of the timelines of its log.
     pub history: History,
+    /// Start of the first missing segment that it needs before it can accept clients, as after a rewind.
+    pub gap: Option<Lsn>,
     /// Time for which this has lasted.
     pub duration: Duration,
     /// `true` if it has replayed all its WAL.
@@ -50,13 +52,13 @@ impl StuckStandby {
     #[must_use]
     pub fn choose_remedy(&self, primary: &PrimaryLog) -> Option<Remedy> {
         let copy_time = COPY.0 + Duration::from_secs(self.size / COPY.1);
-        let is_too_old = self.history.end().lsn < primary.oldest;
+        let is_too_old = self.gap.unwrap_or(self.history.end().lsn) < primary.oldest;
         // No log is ahead of the primary on its timeline. A rewind can note a position that it has not written yet.
         let is_ahead = |fork: &Lsn| Position { lsn: *fork, ..self.history.end() } == primary.history.end();
         match self.history.fork_from(&primary.history).filter(|fork| !is_ahead(fork)) {
             Some(fork) if fork >= primary.oldest && self.duration < copy_time => Some(Remedy::Rewind(fork)),
             Some(fork) => Some(Remedy::Copy(Some(fork))),
-            None if !self.lacks_wal => None,
+            None if !(self.lacks_wal || self.gap.is_some() && is_too_old) => None,
             None if is_too_old && self.may_fetch => Some(Remedy::Fetch),
             None => (is_too_old || self.duration > STUCK_TIMEOUT).then_some(Remedy::Copy(None)),
         }
@@ -80,11 +82,19 @@ mod tests {
             (0x18, 90, true, 0, Some(Remedy::Copy(None))),
         ] {
             let duration = Duration::from_secs(seconds);
-            let standby = StuckStandby { history: log("", 1, end), duration, lacks_wal: true, may_fetch, size };
+            let standby =
+                StuckStandby { history: log("", 1, end), gap: None, duration, lacks_wal: true, may_fetch, size };
             assert_eq!(standby.choose_remedy(&primary), remedy, "{standby:?}");
         }
-        let history = log("1 0/20", 2, 0x48);
-        let rewound = StuckStandby { history, duration: Duration::ZERO, lacks_wal: false, may_fetch: false, size: 0 };
-        assert_eq!(rewound.choose_remedy(&primary), None);
+        for (gap, may_fetch, remedy) in [
+            (None, false, None),
+            (Some(Lsn(0x10)), true, None),
+            (Some(Lsn(0x08)), true, Some(Remedy::Fetch)),
+            (Some(Lsn(0x08)), false, Some(Remedy::Copy(None))),
+        ] {
+            let (history, duration) = (log("1 0/20", 2, 0x48), 2 * STUCK_TIMEOUT);
+            let rewound = StuckStandby { history, gap, duration, lacks_wal: false, may_fetch, size: 0 };
+            assert_eq!(rewound.choose_remedy(&primary), remedy, "{rewound:?}");
+        }
     }
 }

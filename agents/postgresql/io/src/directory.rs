@@ -51,6 +51,8 @@ pub(super) struct Control {
     pub(super) is_crashed_primary: bool,
     /// Start of the last checkpoint record.
     pub(super) checkpoint: Lsn,
+    /// Offset at which the next replay begins.
+    pub(super) redo: Lsn,
     /// Position up to which the data files may have changes. The log can be longer.
     pub(super) applied: Position,
     /// Values of the [`LIMITS`] on the primary.
@@ -75,6 +77,9 @@ pub(super) fn read_control(settings: &Settings) -> Result<Control> {
     let value = |name: &str| text.lines().find_map(|line| Some(line.strip_prefix(name)?.strip_prefix(':')?.trim()));
     let position =
         |timeline, lsn| Some(Position { timeline: value(timeline)?.parse().ok()?, lsn: Lsn::parse(value(lsn)?)? });
+    // After a rewind or a copy, the server prefers this file to the control file.
+    let label = read(&settings.data.join("backup_label")).unwrap_or_default();
+    let start = label.strip_prefix("START WAL LOCATION: ").and_then(|it| it.split(' ').next());
     let read = || {
         let state = value("Database cluster state")?;
         let checkpoint = position("Latest checkpoint's TimeLineID", "Latest checkpoint location")?;
@@ -85,6 +90,7 @@ pub(super) fn read_control(settings: &Settings) -> Result<Control> {
             is_clean: state.starts_with("shut down"),
             is_crashed_primary: !is_copy && matches!(state, "in production" | "shutting down" | "in crash recovery"),
             checkpoint: checkpoint.lsn,
+            redo: Lsn::parse(start.or(value("Latest checkpoint's REDO location"))?)?,
             applied: Position { lsn: Lsn(checkpoint.lsn.0 + 1), ..checkpoint }
                 .max(position("Min recovery ending loc's timeline", "Minimum recovery ending location")?),
             limits: LIMITS.iter().filter_map(|(name, label)| Some((*name, value(label)?.parse().ok()?))).collect(),

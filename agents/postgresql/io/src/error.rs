@@ -45,7 +45,7 @@ pub(super) enum Error {
     SilentSupervisor,
     #[error("the server accepts no connections yet")]
     NotReady,
-    #[error("the server does not reply")]
+    #[error("the server accepts no new clients")]
     Silent,
     #[error("the server has ended, or lost its data directory")]
     Ended,
@@ -68,6 +68,11 @@ pub(super) enum Error {
     OtherDatabase,
     #[error("it was promoted outside of the cluster, which also prevents a failover")]
     PromotedByHand,
+    #[error(
+        "it has writes that the primary has lost, as after a restore of its disk. To keep them, ban the database from \
+         the other nodes, and force a promotion here"
+    )]
+    PrimaryLostWrites,
     #[error("it was prepared for a restore, so no instance is promoted")]
     PreparedRestore,
     #[error("it was prepared for a restore, but another instance has become the primary")]

@@ -130,21 +130,24 @@ impl Files {
     }
 }
 
-/// Returns the option with which a server starts with the last valid rules. It cannot change their path later, so this
-/// is a link.
+/// Returns the option with which a server starts with the last valid rules, if the present ones differ. It cannot
+/// change their path later, so this is a link.
 pub(super) fn use_last_rules(settings: &Settings) -> Option<String> {
     let [copy, link] = [LAST_RULES.0, LAST_RULES.1].map(|name| settings.work.join(name));
+    let (last, own) = (directory::read(&copy).ok()?, server::show(settings, "hba_file").ok()?);
     let _ = fs::remove_file(&link);
-    (copy.exists() && symlink(copy, &link).is_ok()).then(|| format!("--hba-file={}", link.display()))
+    let differs = directory::read(own.as_ref()).ok() != Some(last);
+    (differs && symlink(copy, &link).is_ok()).then(|| format!("--hba-file={}", link.display()))
 }
 
-/// Makes a server that has started with [`use_last_rules`] read the operator's file at its next reload.
+/// Makes a server that has started with [`use_last_rules`] use the operator's file as soon as that is valid.
 pub(super) fn use_own_rules(settings: &Settings) {
     let link = settings.work.join(LAST_RULES.1);
     if fs::read_link(&link).is_ok_and(|it| it.ends_with(LAST_RULES.0))
         && let Ok(own) = server::show(settings, "hba_file")
     {
         let _ = fs::remove_file(&link).and_then(|()| symlink(own, link));
+        server::reload(settings);
     }
 }
 

@@ -15,6 +15,7 @@ mod files;
 mod handover;
 mod host_files;
 mod limits;
+mod messages;
 mod peers;
 mod primary;
 mod processes;

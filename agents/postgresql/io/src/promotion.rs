@@ -59,7 +59,7 @@ impl Promotion {
             {
                 // The received WAL can end with a part of a record, which a restart discards.
                 let lsn = standby.state.as_ref().map_or(end.lsn, |state| state.lsn);
-                let record = new_record(it, system, Position { lsn, ..end });
+                let record = new_record(it, system, Position { lsn, ..end }, &source);
                 match it.relay.call(&Call::Store(record.clone())) {
                     Ok(()) => return promote(it, record, standby).map(Some),
                     Err(why) => Error::NotRecorded(why.into()),
@@ -167,8 +167,9 @@ pub(super) fn describe_obstacle(
     Some((Error::NotPromoted(cause), loss))
 }
 
-/// Returns the record for a promotion at this position, with a timeline that no other node may have used.
-fn new_record(it: &Instance, system: u64, reached: Position) -> Record {
+/// Returns the record for a promotion at this position of the log of `source`, with a timeline that no other node may
+/// have used.
+fn new_record(it: &Instance, system: u64, reached: Position, source: &config::NodeId) -> Record {
     let me = &it.settings.node;
     // An earlier attempt of this node has used its timeline only if the history file exists.
     let recorded = it.cluster.record.iter().filter(|old| old.system == system).map(|old| {
@@ -177,7 +178,10 @@ fn new_record(it: &Instance, system: u64, reached: Position) -> Record {
     let reported = it.cluster.reports.values().filter_map(end_of).map(|end| end.timeline);
     let used =
         recorded.chain(reported).chain(directory::known_timelines(&it.settings)).fold(reached.timeline, u32::max);
-    Record { system, primary: me.clone(), timeline: used + 1, reached, standbys: Nodes::new() }
+    // An operator who forces a promotion gives up all longer logs.
+    let last = it.cluster.record.as_ref().filter(|old| old.system == system && !it.cluster.is_forced);
+    let closed = last.map(|old| old.closed_after(source, reached)).unwrap_or_default();
+    Record { system, primary: me.clone(), timeline: used + 1, reached, standbys: Nodes::new(), closed }
 }
 
 fn promote(it: &mut Instance, record: Record, standby: &Standby) -> Result<Primary> {

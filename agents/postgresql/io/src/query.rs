@@ -41,11 +41,11 @@ fn parse<T: DeserializeOwned>(line: Option<&String>) -> Result<T> {
     serde_json::from_str(line.map_or("", String::as_str)).map_err(|error| Error::Reply(error.to_string()))
 }
 
-/// Returns `true` if the server replies at all, even by refusing a client.
+/// Returns `true` if the server accepts a new client, or refuses it only because it has too many.
 pub(super) fn replies(settings: &Settings) -> bool {
-    local_connection(settings).map_or(true, |connection| {
+    local_connection(settings).is_ok_and(|connection| {
         let status = settings.command("pg_isready").args(["--quiet", "--dbname", &connection]).status();
-        status.is_ok_and(|it| matches!(it.code(), Some(0 | 1)))
+        status.is_ok_and(|it| it.success())
     })
 }
 

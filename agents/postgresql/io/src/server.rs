@@ -2,13 +2,12 @@
 
 use super::error::cannot;
 use super::peers::Endpoint;
-use super::settings::{Settings, error_in, output};
-use super::{Error, Result, access, directory, processes, query};
+use super::settings::{Settings, output};
+use super::{Error, Result, access, directory, messages, processes, query};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use postgresql::Nodes;
 use std::fs;
-use std::io::{BufRead, BufReader, Read};
 use std::os::unix::net::UnixDatagram;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
@@ -28,19 +27,19 @@ const PID_FILE: &str = "postmaster.pid";
 /// Settings that the operator's files can replace.
 const DEFAULTS: &str = "listen_addresses = '*'
 wal_keep_size = 1GB
-wal_sender_timeout = 5s
-wal_receiver_timeout = 5s
+restart_after_crash = off
 wal_receiver_status_interval = 1s
 wal_retrieve_retry_interval = 1s";
 
 /// Further default from PostgreSQL 16 on. A rewind needs a connection, also while clients use all others.
 const RESERVED_CONNECTIONS: &str = "reserved_connections = 2\n";
 
-/// Further default of a standby. On a primary, it would end the slot of a consumer that is only slow.
-const SLOT_LIMIT: &str = "max_slot_wal_keep_size = 4GB\n";
+/// Further defaults of a standby. On a primary, they would end a slot or a subscription that is only slow.
+const STANDBY_LIMITS: &str = "max_slot_wal_keep_size = 4GB\nwal_receiver_timeout = 5s\n";
 
-/// Maximum length of a message in the log, in bytes.
-const MAX_LINE: u64 = 8192;
+/// Option with which the primary soon notices the loss of a standby. For the whole server, it would disconnect each
+/// logical subscriber that needs longer for a transaction, again and again.
+const SENDER_TIMEOUT: &str = " options='-c wal_sender_timeout=5s'";
 
 /// Writes a line to the log of the host.
 pub(super) fn log(settings: &Settings, line: &str) {
@@ -58,7 +57,9 @@ pub(super) fn standby_names(standbys: &Nodes) -> String {
 
 /// Returns the value of `primary_conninfo` for this instance to follow.
 pub(super) fn upstream_setting(settings: &Settings, upstream: Option<&Endpoint>) -> String {
-    upstream.map(|it| query::connection_string(settings, it, settings.node.as_str())).unwrap_or_default()
+    upstream
+        .map(|it| query::connection_string(settings, it, settings.node.as_str()) + SENDER_TIMEOUT)
+        .unwrap_or_default()
 }
 
 /// Returns a line of `postgresql.conf`.
@@ -80,7 +81,7 @@ pub(super) fn configure(settings: &Settings, included: &Path, role: &Replicating
     let (upstream, uses_slot, standbys, slots, limit) = match *role {
         // No standby has this name, so nothing is acknowledged after a promotion by hand.
         Replicating::From(upstream, uses_slot) => {
-            (upstream, uses_slot, &[settings.node.clone()].into(), &[][..], SLOT_LIMIT)
+            (upstream, uses_slot, &[settings.node.clone()].into(), &[][..], STANDBY_LIMITS)
         }
         Replicating::To(standbys, slots) => (None, false, standbys, slots, ""),
     };
@@ -156,24 +157,12 @@ pub(super) fn start(
     let child =
         command(settings, &[]).args(options).process_group(0).stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
     let (mut child, settings) = (child.map_err(cannot("start", &settings.data))?, settings.clone());
-    let mut pipe = BufReader::new(child.stderr.take().expect("it is piped"));
-    let reader = thread::spawn(move || {
-        let (mut error, mut is_port_used, mut bytes) = (None, false, Vec::new());
-        while pipe.by_ref().take(MAX_LINE).read_until(b'\n', &mut bytes).is_ok_and(|length| length > 0) {
-            let line = String::from_utf8_lossy(&bytes);
-            log(&settings, line.trim_end());
-            // The server refuses clients with such messages while it starts or stops.
-            error = error_in(&line).filter(|it| !it.starts_with("the database system is")).map(str::to_owned).or(error);
-            // The fatal error that follows does not name the port.
-            is_port_used |= line.contains("Address already in use");
-            bytes.clear();
-        }
-        is_port_used.then(|| format!("another server uses the port {}", settings.port)).or(error)
-    });
+    let (pipe, own) = (child.stderr.take().expect("it is piped"), settings.clone());
+    let reader = thread::spawn(move || messages::forward(&own, pipe));
     Ok(thread::spawn(move || {
         let status = child.wait().map_or_else(|error| error.to_string(), |status| status.to_string());
         on_exit();
-        reader.join().ok().flatten().unwrap_or(status)
+        reader.join().ok().flatten().or_else(|| messages::read_collected(&settings)).unwrap_or(status)
     }))
 }
 

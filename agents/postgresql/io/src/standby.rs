@@ -302,6 +302,7 @@ impl Standby {
         }
         server::log(&it.settings, &format!("running {}", repair.name()));
         let (settings, wake, result) = (it.settings.clone(), it.waker(), Arc::new(OnceLock::new()));
+        self.scanned = None;
         (self.phase, self.state, it.report.data) = (Phase::Repairing(repair.clone(), Arc::clone(&result)), None, None);
         thread::spawn(move || {
             result.get_or_init(|| repair.run(&settings));
@@ -336,8 +337,12 @@ impl Standby {
                 check_system(it, control.system)?;
                 match control.is_crashed_primary {
                     true => Some(Repair::Recover),
-                    // The running server reports the error.
-                    false => self.find_repair(it, control.system, control.applied, false).unwrap_or_default(),
+                    false => match self.find_repair(it, control.system, control.applied, false) {
+                        // A server that knows the primary's timeline would leave its own one at the fork.
+                        Err(why) if why == with_remedy(it, Error::PrimaryLostWrites) => return Err(why),
+                        // The running server reports other errors.
+                        repair => repair.unwrap_or_default(),
+                    },
                 }
             }
         };
@@ -349,8 +354,8 @@ impl Standby {
         directory::prepare_standby(&it.settings)?;
         it.admit();
         self.raised = if self.setback.is_some() { limits::raised_options(&it.settings) } else { Vec::new() };
-        let has_bad_rules = matches!(&self.setback, Some((Error::NoStart(why), ..)) if why.contains("hba"));
-        let rules = has_bad_rules.then(|| files::use_last_rules(&it.settings)).flatten();
+        let has_failed = matches!(&self.setback, Some((Error::NoStart(_), ..)));
+        let rules = has_failed.then(|| files::use_last_rules(&it.settings)).flatten();
         let options = Vec::from_iter(self.raised.iter().cloned().chain(rules));
         self.phase = Phase::Starting(server::start(&it.settings, &options, it.waker())?);
         (self.started, self.scanned) = (Instant::now(), None);
@@ -406,17 +411,30 @@ impl Standby {
             return Err(with_remedy(it, Error::PromotedByHand));
         }
         let log = read_primary(it)?;
+        let control = directory::read_control(&it.settings)?;
+        // The control file lags behind the log, or has a position that a rewind has only noted.
+        if self.state.is_none() && record.closed.contains(&own.timeline) {
+            self.scanned = wal::read_end(&it.settings, &control, self.scanned);
+        }
+        let end = if self.state.is_some() { Some(own) } else { self.scanned };
+        if end.is_some_and(|end| record.is_refuted_by(end, &log.history)) {
+            return Err(with_remedy(it, Error::PrimaryLostWrites));
+        }
+        let history = History::parse(&directory::history_file(&it.settings, own.timeline), own);
+        let gap = self.state.is_none().then(|| wal::find_gap(&it.settings, &control, &history)).flatten();
         let since = self.stuck.insert(stuck.unwrap_or((own, Instant::now()))).1;
+        let needed = gap.unwrap_or(own.lsn);
         let has_archive = || server::show(&it.settings, "restore_command").is_ok_and(|it| !it.is_empty());
         let standby = StuckStandby {
-            history: History::parse(&directory::history_file(&it.settings, own.timeline), own),
+            history,
+            gap,
             duration: since.elapsed(),
             lacks_wal,
-            may_fetch: lacks_wal && self.fetched != Some(own.lsn) && has_archive(),
+            may_fetch: (lacks_wal || gap.is_some()) && self.fetched != Some(needed) && has_archive(),
             size: directory::measure(&it.settings),
         };
         Ok(standby.choose_remedy(&log).map(|remedy| match remedy {
-            Remedy::Fetch => Repair::Fetch(log.history, (*self.fetched.insert(own.lsn), log.oldest)),
+            Remedy::Fetch => Repair::Fetch(log.history, (*self.fetched.insert(needed), log.oldest)),
             Remedy::Rewind(fork) => Repair::Rewind(primary.clone(), fork),
             Remedy::Copy(fork) => Repair::Copy(primary.clone(), fork),
         }))

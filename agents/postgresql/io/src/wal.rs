@@ -1,9 +1,16 @@
-//! End of the log of a standby that accepts no connections. After a restart, this lasts until the primary has no
+//! Log of a standby that accepts no connections. After a restart, this lasts until the primary has no
 //! transaction with more than 64 subtransactions: without a primary, for ever.
 
 use super::directory::{self, Control};
 use super::settings::Settings;
 use postgresql::{History, Lsn, Position};
+
+/// Returns the start of the first segment that the replay needs, and that is not on the disk.
+pub(super) fn find_gap(settings: &Settings, control: &Control, history: &History) -> Option<Lsn> {
+    let (wal, size) = (settings.data.join("pg_wal"), control.segment_size);
+    let mut numbers = control.redo.0 / size..history.end().lsn.0.div_ceil(size);
+    numbers.find(|it| !wal.join(history.segment_name(*it, size)).exists()).map(|it| Lsn(it * size))
+}
 
 /// Reads the end of the last valid record with `pg_waldump`. An `earlier` result shortens the search. Returns `None` if
 /// the data files need WAL that is not on the disk.

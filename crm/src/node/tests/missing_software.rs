@@ -3,9 +3,10 @@
 use super::THREE;
 use super::cluster::{Cluster, node, resource, service};
 use crate::node::Input;
-use api::control::ControlRequest;
+use crate::planning::anticipate_probes;
 use api::image::FoundImage;
 use api::risk::{HostFault, HostProblem};
+use scheduler::situation::Situation;
 
 #[test]
 fn a_node_without_an_agent_is_not_tried_until_it_has_it_again() {
@@ -28,13 +29,17 @@ fn a_node_without_an_agent_is_not_tried_until_it_has_it_again() {
 
 #[test]
 fn a_simulation_knows_of_a_missing_image_before_any_probe() {
-    let mut cluster = Cluster::idle(THREE, "[resources.shop]\nimage = 'shop:1'\nprefer = { alpha = 100 }\n");
-    let mut bans_after = |on: &str| {
-        cluster.step(&node(on), Input::Images([FoundImage { name: "shop:1".into(), ..FoundImage::default() }].into()));
-        cluster.settle();
-        format!("{:?}", cluster.ask("gamma", ControlRequest::Situation)).matches("paceline no image").count()
+    let mut cib = Cluster::idle(THREE, &service("shop")).nodes[&node("alpha")].cib().clone();
+    let file = super::cluster::file(THREE, "[resources.shop]\nimage = 'shop:1'\n");
+    cib.config = config::parse(&file).config.unwrap().into();
+    let bans_after = |on: &str| {
+        let missing = FoundImage { name: "shop:1".into(), ..FoundImage::default() };
+        cib.status.nodes.get_mut(&node(on)).unwrap().images = [missing].into();
+        let mut situation = Situation::default();
+        anticipate_probes(&mut situation, &cib);
+        situation.configuration.constraints.locations.len()
     };
-    assert_eq!(["alpha", "beta"].map(&mut bans_after), [0, 1], "the running container stays");
+    assert_eq!(["alpha", "beta"].map(bans_after), [0, 1], "the running container stays");
 }
 
 #[test]

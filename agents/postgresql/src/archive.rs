@@ -34,6 +34,9 @@ pub struct ArchiverState {
     /// Files that are marked as ready.
     #[serde(skip)]
     pub ready: BTreeSet<String>,
+    /// Files in `pg_wal`.
+    #[serde(skip)]
+    pub files: BTreeSet<String>,
     /// Start of the last backup.
     #[serde(skip)]
     pub backup: Option<Position>,
@@ -58,7 +61,7 @@ pub type Marks = BTreeMap<String, Mark>;
 
 /// Progress of the archive of a primary.
 #[derive(Clone, Debug)]
-pub struct Archiver {
+pub(crate) struct Archiver {
     /// State for the successor.
     pub archive: Archive,
     /// Size of a segment, in bytes.
@@ -70,8 +73,8 @@ pub struct Archiver {
 }
 
 impl Archiver {
-    /// Takes over from the primary that has left `earlier`. `history` ends at the start of the new timeline. `files`
-    /// are those in `pg_wal`, and `ready` those with this mark.
+    /// Takes over from the primary that has left `earlier`. `history` ends where this one begins to write.
+    /// `files` are those in `pg_wal`, and `ready` those with this mark.
     #[must_use]
     pub fn inherit(
         earlier: Option<Archive>,
@@ -85,13 +88,15 @@ impl Archiver {
         // The earlier primary may have archived segments that are not in this history.
         let first = earlier.map_or(Some(start.lsn), |it| Some(history.end_of(it.next.timeline)?.min(it.next.lsn)));
         let numbers = first.unwrap_or(start.lsn).0 / size..start.lsn.0 / size;
-        let segments = BTreeSet::from_iter(numbers.clone().map(|it| history.segment_name(it, size)));
+        // A primary that continues its timeline still has the marks of its own segments.
+        let is_earlier =
+            |name: &String| Position::of_segment(name, size).is_some_and(|it| it.timeline < start.timeline);
+        let segments = BTreeSet::from_iter(numbers.clone().map(|it| history.segment_name(it, size)).filter(is_earlier));
         let is_complete = first.is_some() && segments.is_subset(files);
         // A restore ends before the first timeline without a history file, even if that was never used.
         let histories = earlier.map_or(start.timeline, |it| it.histories.min(start.timeline)) + 1..start.timeline;
-        let is_archived =
-            |name: &&String| Position::of_segment(name, size).is_some_and(|it| it.timeline < start.timeline);
-        let mut marks = Marks::from_iter(ready.iter().filter(is_archived).map(|name| (name.clone(), Mark::Done)));
+        let mut marks =
+            Marks::from_iter(ready.iter().filter(|it| is_earlier(it)).map(|name| (name.clone(), Mark::Done)));
         let inherited = segments.into_iter().chain(histories.clone().map(History::file_name));
         marks.extend(inherited.filter(|name| files.contains(name)).map(|name| (name, Mark::Ready)));
         let archive = Archive {

@@ -1,6 +1,6 @@
 //! Finds the instance that has every acknowledged write.
 
-use crate::{History, Nodes, Position};
+use crate::{History, Nodes, PAGE, Position};
 use config::NodeId;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,24 +21,39 @@ pub struct Record {
     pub reached: Position,
     /// Standbys that may confirm writes; empty if only the primary is known to have them all.
     pub standbys: Nodes,
-    /// Last timelines whose end was taken from their own primary. A longer log on one of them shows that this primary
-    /// had lost writes, as after a restore of its disk.
+    /// Last timelines whose end has only the [proof](Proof::Primary) of their own primary. A longer log on one of them
+    /// shows that this primary had lost writes, as after a restore of its disk.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub closed: BTreeSet<u32>,
+    /// Timeline of the last forced promotion. The operator has given up all longer logs on earlier ones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forced: Option<u32>,
 }
 
 impl Record {
-    /// Returns the closed timelines after a promotion with the log of `source`, up to this end.
-    #[must_use]
-    pub fn closed_after(&self, source: &NodeId, end: Position) -> BTreeSet<u32> {
-        let last = (*source == self.primary && end.timeline == self.timeline).then_some(self.timeline);
+    /// Returns the record of a primary without a past, on the timeline of this position.
+    pub(crate) fn first(system: u64, primary: NodeId, reached: Position) -> Record {
+        let (standbys, closed) = Default::default();
+        Record { system, primary, timeline: reached.timeline, reached, standbys, closed, forced: None }
+    }
+
+    pub(crate) fn without_standbys(self) -> Record {
+        Record { standbys: Nodes::new(), ..self }
+    }
+
+    /// Returns the closed timelines after the promotion of a log with this end.
+    pub(crate) fn closed_after(&self, proof: Proof, end: Position) -> BTreeSet<u32> {
+        let last = (proof == Proof::Primary && end.timeline == self.timeline).then_some(self.timeline);
         self.closed.iter().copied().chain(last).rev().take(MAX_CLOSED).collect()
     }
 
-    /// Returns `true` if a log with this end has writes that the primary must have, but lacks.
-    #[must_use]
-    pub fn is_refuted_by(&self, end: Position, primary: &History) -> bool {
-        self.closed.contains(&end.timeline) && primary.end_of(end.timeline).is_some_and(|it| it < end.lsn)
+    /// Returns `true` if a log with this end has writes that the primary must have, but lacks. If it is that of an
+    /// earlier primary, a standby had `confirmed` it up to a position.
+    pub(crate) fn is_refuted_by(&self, end: Position, confirmed: Option<Position>, primary: &History) -> bool {
+        let confirmed = confirmed.filter(|it| it.timeline == end.timeline).map(|it| it.min(end));
+        let owed = if self.closed.contains(&end.timeline) { Some(end) } else { confirmed };
+        let owed = owed.filter(|it| Some(it.timeline) >= self.forced);
+        owed.is_some_and(|owed| primary.end_of(owed.timeline).is_some_and(|it| it < owed.lsn))
     }
 }
 
@@ -57,11 +72,22 @@ pub enum Data {
     },
 }
 
+/// Reason why a log has every acknowledged write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Proof {
+    /// It contains the logs of all recorded standbys, or without a record those of all instances.
+    Standbys,
+    /// It contains the log of the recorded primary. That is wrong if the primary has an old disk.
+    Primary,
+    /// An operator has forced the promotion.
+    Operator,
+}
+
 /// Result of [`compare`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Comparison {
     /// The log of this node, up to this end, has every acknowledged write.
-    Complete(NodeId, Position),
+    Complete(NodeId, Position, Proof),
     /// There is no database yet. This node creates it.
     Create(NodeId),
     /// Acknowledged writes may exist only on other nodes. All nodes of one of these sets must report a database.
@@ -84,7 +110,9 @@ pub fn compare(record: Option<&Record>, known: &BTreeMap<NodeId, Data>, all: &No
     let Some(first) = all.first().filter(|_| missing.is_empty()) else { return Comparison::Wait(vec![missing]) };
     match logs.clone().max_by_key(|it| it.2) {
         None => Comparison::Create(first.clone()),
-        Some((node, system, end)) if logs.clone().all(|it| it.1 == system) => Comparison::Complete(node.clone(), end),
+        Some((node, system, end)) if logs.clone().all(|it| it.1 == system) => {
+            Comparison::Complete(node.clone(), end, Proof::Standbys)
+        }
         Some(_) => Comparison::Conflict(logs.map(|it| it.0.clone()).collect()),
     }
 }
@@ -94,17 +122,21 @@ fn compare_copies(record: &Record, ends: &BTreeMap<&NodeId, Position>) -> Compar
     if !newer.is_empty() {
         return Comparison::Conflict(newer);
     }
-    let longest = ends.iter().filter(|it| it.1.timeline == record.timeline).max_by_key(|it| it.1);
-    let is_intact = |end: &&Position| **end >= record.reached && longest.is_none_or(|it| *end >= it.1);
-    if let Some(end) = ends.get(&record.primary).filter(is_intact) {
-        return Comparison::Complete(record.primary.clone(), *end);
-    }
+    // Of equal logs, that of a standby is the better source: the server of the last primary may be stopped.
+    let on_timeline = ends.iter().filter(|it| it.1.timeline == record.timeline).map(|(node, end)| (*node, *end));
+    let longest = on_timeline.max_by_key(|(node, end)| (*end, **node != record.primary));
     let is_missing = |node: &&NodeId| ends.get(node).is_none_or(|end| end.timeline != record.timeline);
     let missing: Nodes = record.standbys.iter().filter(is_missing).cloned().collect();
-    match longest {
-        Some((&node, &end)) if !record.standbys.is_empty() && missing.is_empty() && end >= record.reached => {
-            Comparison::Complete(node.clone(), end)
+    let own = ends.get(&record.primary).filter(|end| **end >= record.reached);
+    match (longest, own) {
+        (Some((node, end)), _) if !record.standbys.is_empty() && missing.is_empty() && end >= record.reached => {
+            Comparison::Complete(node.clone(), end, Proof::Standbys)
         }
+        // Any other log that is longer shows that the primary has lost writes.
+        (Some((node, end)), Some(own)) if end == *own || own.timeline == end.timeline && end.lsn.0 % PAGE == 0 => {
+            Comparison::Complete(node.clone(), end, Proof::Primary)
+        }
+        (None, Some(own)) => Comparison::Complete(record.primary.clone(), *own, Proof::Primary),
         _ => Comparison::Wait(
             [[record.primary.clone()].into(), missing].into_iter().filter(|it| !it.is_empty()).collect(),
         ),
@@ -121,15 +153,14 @@ mod tests {
         let [a, b, c] = ["a", "b", "c"].map(|name| NodeId::new(name).unwrap());
         let all = Nodes::from([a.clone(), b.clone(), c.clone()]);
         let at = |timeline, lsn| Position { timeline, lsn: Lsn(lsn) };
-        let (standbys, closed) = ([b, c].into(), BTreeSet::new());
-        let record = Record { system: 1, primary: a, timeline: 2, reached: at(2, 5), standbys, closed };
+        let record = Record { standbys: [b, c].into(), ..Record::first(1, a, at(2, 5)) };
         let data = |(system, timeline, lsn)| {
             if system == 0 { Data::Empty } else { Data::Log { system, end: at(timeline, lsn) } }
         };
         let known = all.iter().zip(instances).filter_map(|(node, it)| Some((node.clone(), data(it?)))).collect();
         let names = |nodes: &Nodes| String::from_iter(nodes.iter().map(NodeId::as_str));
         match compare(is_recorded.then_some(&record), &known, &all) {
-            Comparison::Complete(node, _) => node.to_string(),
+            Comparison::Complete(node, ..) => node.to_string(),
             Comparison::Create(node) => format!("create {node}"),
             Comparison::Wait(sets) => format!("wait {}", Vec::from_iter(sets.iter().map(names)).join("/")),
             Comparison::Conflict(nodes) => format!("conflict {}", names(&nodes)),
@@ -143,6 +174,8 @@ mod tests {
         assert_eq!(result(true, [Some((7, 2, 9)), good, None]), "wait a/c");
         assert_eq!(result(true, [Some((1, 2, 4)), None, None]), "wait a/bc");
         assert_eq!(result(true, [Some((1, 2, 6)), good, Some((1, 2, 7))]), "b");
+        assert_eq!(result(true, [Some((1, 2, 6)), good, None]), "wait a/c");
+        assert_eq!(result(true, [Some((1, 2, 6)), Some((1, 2, PAGE)), None]), "b", "b may have a part of a record");
         assert_eq!(result(true, [None, good, Some((1, 1, 3))]), "wait a/c");
         assert_eq!(result(true, [good, good, Some((1, 3, 9))]), "conflict c");
     }

@@ -1,6 +1,8 @@
 //! Exhaustive test of [`compare`] and [`Synchronous`] together, with a model of PostgreSQL.
 
-use crate::{Comparison, Data, History, Lsn, Nodes, Position, Progress, Record, Synchronous, compare};
+use crate::comparison::compare;
+use crate::synchronous::{Progress, Synchronous};
+use crate::{Comparison, Data, History, Lsn, Nodes, Position, Record};
 use config::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -76,7 +78,7 @@ impl World {
     fn check_closed_timelines(&self) -> Result<(), String> {
         let Some((agent, _)) = &self.primary else { return Ok(()) };
         let history = history(&self.logs[&agent.record.primary]);
-        let refuting = self.logs.iter().find(|(_, log)| agent.record.is_refuted_by(end(log), &history));
+        let refuting = self.logs.iter().find(|(_, log)| agent.record.is_refuted_by(end(log), None, &history));
         refuting.map_or(Ok(()), |(node, _)| Err(format!("{node} refuses its rewind in {self:?}")))
     }
 
@@ -93,7 +95,7 @@ impl World {
         let (mut next, all) = (Vec::new(), Nodes::from_iter(self.logs.keys().cloned()));
         for present in subsets(&Vec::from_iter(&self.logs)) {
             let known = present.iter().map(|it| (it.0.clone(), Data::Log { system: 1, end: end(it.1) })).collect();
-            let Comparison::Complete(source, needed) = compare(Some(&self.stored), &known, &all) else {
+            let Comparison::Complete(source, needed, proof) = compare(Some(&self.stored), &known, &all) else {
                 let Record { primary, standbys, .. } = &self.stored;
                 if known.contains_key(primary)
                     || !standbys.is_empty() && standbys.iter().all(|it| known.contains_key(it))
@@ -108,7 +110,7 @@ impl World {
                 } else if !log.starts_with(&self.acknowledged) {
                     return Err(format!("{node} loses a write among {present:?} in {self:?}"));
                 } else if self.promotions_left > 0 {
-                    next.extend(self.promotions(node, self.stored.closed_after(&source, needed)));
+                    next.extend(self.promotions(node, self.stored.closed_after(proof, needed)));
                 }
             }
         }
@@ -119,10 +121,8 @@ impl World {
     fn promotions(&self, node: &NodeId, closed: BTreeSet<u32>) -> [World; 2] {
         let (log, timeline) = (&self.logs[node], self.stored.timeline + 1);
         let others = Nodes::from_iter(self.logs.keys().filter(|it| *it != node).cloned());
-        let agent = Synchronous::new(
-            Record { primary: node.clone(), timeline, reached: end(log), closed, ..self.stored.clone() },
-            others.clone(),
-        );
+        let agent =
+            Synchronous::new(Record { timeline, closed, ..Record::first(1, node.clone(), end(log)) }, others.clone());
         let recorded = self.with(|it| (it.stored, it.promotions_left) = (agent.record.clone(), it.promotions_left - 1));
         [
             recorded
@@ -137,8 +137,7 @@ impl World {
 fn explore(nodes: usize, writes_left: u8, promotions_left: u8, compare: Compare) -> Result<usize, String> {
     let name = |at| NodeId::new(&format!("n{at}")).unwrap();
     let logs = (0..nodes).map(|at| (name(at), vec![1])).collect();
-    let (standbys, closed) = Default::default();
-    let stored = Record { system: 1, primary: name(0), timeline: 1, reached: end(&vec![1]), standbys, closed };
+    let stored = Record::first(1, name(0), end(&vec![1]));
     let start = World { logs, stored, primary: None, acknowledged: vec![1], writes_left, promotions_left };
     // At first, all nodes are alike.
     let (mut seen, mut next) = (BTreeSet::new(), Vec::from(start.promotions(&name(0), BTreeSet::new())));

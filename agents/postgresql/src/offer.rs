@@ -2,7 +2,7 @@
 //! least.
 
 use crate::Lsn;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Score of a standby that has replayed all its WAL.
 const SCORE: u32 = 1000;
@@ -25,11 +25,25 @@ pub fn primary_score(is_full: bool) -> u32 {
     SCORE + 1 - u32::from(is_full) * HANDICAPS.1
 }
 
+/// Past of an instance, with the points that it costs. After a stop of all instances, the last primary continues, and
+/// so keeps its unlogged tables. After its failure, a standby takes over.
+#[derive(Clone, Copy, Debug)]
+pub enum Experience {
+    /// It has run next to a primary.
+    HasSeenPrimary = 0,
+    /// It is the last primary, and was stopped cleanly.
+    WasPrimary = 1,
+    /// It has only just started.
+    None = 2,
+}
+
 /// State of a standby.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug)]
 pub struct Candidate {
     /// `true` if it can be promoted; `None` while that is about to become known.
     pub is_eligible: Option<bool>,
+    /// Its past.
+    pub experience: Experience,
     /// End of the replayed WAL, and the number of bytes that wait for their replay; `None` if the server does not
     /// reply.
     pub replay: Option<(Lsn, u64)>,
@@ -41,23 +55,25 @@ pub struct Candidate {
     pub lacks_space: bool,
 }
 
-/// Promotion score over time. Times count from any fixed moment.
+/// Promotion score over time.
 #[derive(Debug, Default)]
 pub struct Offer {
     /// Last time at which the instance could be promoted.
-    eligible: Option<Duration>,
+    eligible: Option<Instant>,
     /// Position at which the replay stands although there is more WAL, and since when.
-    stalled: Option<(Lsn, Duration)>,
+    stalled: Option<(Lsn, Instant)>,
 }
 
 impl Offer {
     /// Returns the score, if the instance may be promoted.
-    pub fn update(&mut self, now: Duration, it: Candidate) -> Option<u32> {
+    pub fn update(&mut self, now: Instant, it: Candidate) -> Option<u32> {
         self.eligible = it.is_eligible.map_or(self.eligible, |it| it.then_some(now));
         let behind = it.replay.filter(|(_, backlog)| *backlog > 0 && !it.lacks_wal);
         self.stalled = behind.map(|(lsn, _)| self.stalled.filter(|known| known.0 == lsn).unwrap_or((lsn, now)));
-        let most = if it.replay.is_none() || self.stalled_for(now) >= STALL { SCORE / 2 } else { SCORE };
+        let is_closed = it.replay.is_none() && !matches!(it.experience, Experience::WasPrimary);
+        let most = if is_closed || self.stalled_for(now) >= STALL { SCORE / 2 } else { SCORE };
         let cost = it.replay.map_or(0, |(_, backlog)| (backlog / BYTES_PER_POINT) as u32)
+            + it.experience as u32
             + u32::from(it.lacks_slots) * HANDICAPS.0
             + u32::from(it.lacks_space) * HANDICAPS.1;
         self.eligible.filter(|at| now - *at < GRACE).map(|_| most.saturating_sub(cost))
@@ -65,7 +81,7 @@ impl Offer {
 
     /// Returns the time for which the replay has made no progress.
     #[must_use]
-    pub fn stalled_for(&self, now: Duration) -> Duration {
+    pub fn stalled_for(&self, now: Instant) -> Duration {
         self.stalled.map_or(Duration::ZERO, |it| now - it.1)
     }
 }

@@ -4,6 +4,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
 
+/// Size of a page of the WAL, in bytes. A standby can have received a record up to the end of one.
+pub const PAGE: u64 = 8192;
+
 /// Log sequence number: a byte offset in the WAL.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Lsn(pub u64);

@@ -7,6 +7,13 @@ use crate::{Lsn, Nodes, Position, Record};
 use config::NodeId;
 use std::collections::BTreeMap;
 
+/// Returns the value of `synchronous_standby_names` for these standbys.
+#[must_use]
+pub fn standby_names(standbys: &Nodes) -> String {
+    let names = api::join_names(standbys.iter().map(|node| format!("\"{node}\"")));
+    if names.is_empty() { names } else { format!("ANY 1 ({names})") }
+}
+
 /// Synchronous standbys of a primary.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Synchronous {
@@ -39,10 +46,10 @@ pub enum Step {
 }
 
 impl Synchronous {
-    /// Creates the state of a primary of which no standby is known to have all writes.
+    /// Creates the state of a primary. If the record has standbys, they must include the `configured` ones.
     #[must_use]
     pub fn new(record: Record, configured: Nodes) -> Synchronous {
-        Synchronous { record: Record { standbys: Nodes::new(), ..record }, configured, barrier: None }
+        Synchronous { record, configured, barrier: None }
     }
 
     /// Takes a step towards the standbys that stream. Without any, writes wait, unless `continues_alone`.

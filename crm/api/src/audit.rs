@@ -173,6 +173,7 @@ impl ControlRequest {
             | R::SetPrivateAttribute { .. }
             | R::SetDampenedAttribute { .. }
             | R::EndAgent { .. }
+            | R::MonitorNow { .. }
                 if claim.is_agent =>
             {
                 return None;

@@ -263,6 +263,11 @@ pub enum ControlRequest {
         /// Description of the unsupported command, as a sentence: the reason of the failure.
         reason: String,
     },
+    /// Runs the recurring monitor of a service on this node now. A process of its agent has noticed a failure.
+    MonitorNow {
+        /// Name of the service: `OCF_RESOURCE_INSTANCE` in the environment of the agent.
+        service: ResourceId,
+    },
     /// Runs the agent of a resource on this node, for an operator who wants to see its output. The response comes when
     /// the agent has exited.
     #[schemars(extend("post" = "called"))]

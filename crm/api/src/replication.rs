@@ -27,6 +27,9 @@ pub struct Replication {
     /// Bytes of the primary's log that this standby has not applied yet, as the primary has last measured.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lag_bytes: Option<u64>,
+    /// Part of a rewind or copy that is done, in percent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub percent: Option<u8>,
     /// Lasting problem, as the rest of a sentence after "RESOURCE on NODE". It is also a risk.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problem: Option<String>,
@@ -89,6 +92,7 @@ impl fmt::Display for Replication {
             ReplicationState::Restoring => "restoring a backup",
             ReplicationState::Unknown => "unknown",
         })?;
+        self.percent.map_or(Ok(()), |percent| write!(f, ", {percent}%"))?;
         match self.lag_bytes {
             Some(bytes @ 10_000_000..) => write!(f, ", lag {} MB", bytes / 1_000_000),
             Some(bytes) => write!(f, ", lag {} kB", bytes.div_ceil(1000)),

@@ -91,6 +91,14 @@ impl Node {
             ControlRequest::Health { resource, lag } => {
                 queries::health_response(member, own, resource.as_ref(), lag).map(Some)
             }
+            ControlRequest::MonitorNow { service } => {
+                self.executor.step(member, now, resource_agents::Input::ServiceChanged(service));
+                Ok(Some(ControlResponse::Done {
+                    revision: member.cib().durable.revision,
+                    changed: false,
+                    only_copy: false,
+                }))
+            }
             ControlRequest::MissedIncidents => self.incidents.request(member, now.at, client),
             ControlRequest::Query { node, query } => {
                 self.queries.request(member.cib(), now, client, self.remote.node_of(client), node, query)

@@ -1,6 +1,6 @@
 //! Access of the instances to each other: TLS, the password file, and the rules in `pg_hba.conf`.
 
-use super::error::cannot;
+use super::cannot;
 use super::query::ROLE;
 use super::settings::Settings;
 use super::{Error, Result, directory, server};
@@ -9,6 +9,13 @@ use std::io::Write;
 use std::net::{IpAddr, Ipv4Addr, ToSocketAddrs};
 use std::os::unix::fs::{DirBuilderExt, fchown};
 use std::path::Path;
+use std::sync::mpsc::{SyncSender, sync_channel};
+use std::sync::{Arc, Mutex};
+use std::thread;
+use std::time::Duration;
+
+/// Minimum time between two lookups of the members.
+const LOOKUP_PAUSE: Duration = Duration::from_secs(3);
 
 /// Rule that refuses [`ROLE`] from other hosts. The agent keeps the rules for the members in front of it.
 pub(super) const LAST_RULE: &str = "host all,replication paceline all reject";
@@ -58,8 +65,37 @@ pub(super) fn write_password(settings: &Settings) -> Result {
     written.and_then(|()| fchown(file, Some(settings.owner.uid.as_raw()), None)).map_err(cannot("write", path))
 }
 
+/// Addresses of the members. A thread looks them up, because it can wait for a name server.
+pub(super) struct Members {
+    hosts: SyncSender<Vec<String>>,
+    found: Arc<Mutex<Option<BTreeSet<IpAddr>>>>,
+}
+
+impl Members {
+    pub(super) fn new() -> Members {
+        let ((hosts, queue), found) = (sync_channel::<Vec<String>>(1), Arc::new(Mutex::new(None)));
+        let result = Arc::clone(&found);
+        thread::spawn(move || {
+            for addresses in queue.iter().map(|hosts| resolve(&hosts)) {
+                *result.lock().expect("a panic ends the process") = Some(addresses);
+                thread::sleep(LOOKUP_PAUSE);
+            }
+        });
+        Members { hosts, found }
+    }
+
+    pub(super) fn look_up(&self, hosts: &[String]) {
+        let _ = self.hosts.try_send(hosts.to_vec());
+    }
+
+    /// Returns the result of the last lookup.
+    pub(super) fn addresses(&self) -> Option<BTreeSet<IpAddr>> {
+        self.found.lock().expect("a panic ends the process").clone()
+    }
+}
+
 /// Returns the addresses of these hosts. With a name in a rule, the server would look up each client.
-pub(super) fn resolve(hosts: &[String]) -> BTreeSet<IpAddr> {
+fn resolve(hosts: &[String]) -> BTreeSet<IpAddr> {
     let all = hosts.iter().flat_map(|host| (host.as_str(), 0).to_socket_addrs().into_iter().flatten());
     // The nodes of a sandbox have other loopback addresses, but connect from this one.
     all.map(|it| if it.is_ipv4() && it.ip().is_loopback() { Ipv4Addr::LOCALHOST.into() } else { it.ip() }).collect()

@@ -1,18 +1,19 @@
 //! Files of the data directory, and those of the agent next to it.
 
-use super::error::cannot;
+use super::cannot;
 use super::limits::LIMITS;
 use super::server::{RECOVERY_SIGNAL, STANDBY_SIGNAL};
 use super::settings::Settings;
-use super::{Error, Result};
+use super::{Error, Result, links};
 use nix::libc::{O_NOCTTY, O_NONBLOCK};
-use postgresql::{History, Lsn, Position};
+use postgresql::{Content, History, LastRole, LowSpace, Lsn, Position};
 use std::fs::{self, File};
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::io::{self, ErrorKind, Read, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-/// File of the agent that exists while a rewind has left the data unusable.
+/// File of the agent that exists while a rewind or a copy has left the data unusable.
 pub(super) const REWINDING: &str = "rewinding";
 
 /// Maximum size of a text file, in bytes.
@@ -24,31 +25,12 @@ const ENOUGH_FREE: u64 = 4 << 30;
 /// Free bytes below which a disk counts as full.
 const LEAST_FREE: u64 = 1 << 20;
 
-/// Directory of an instance whose disk is almost full.
-pub(super) struct LowSpace {
-    pub(super) directory: PathBuf,
-    /// `true` if tables can no longer grow.
-    pub(super) is_full: bool,
-}
-
-/// Content of a data directory whose server does not run.
-pub(super) enum Content {
-    Empty,
-    /// A rewind was interrupted.
-    Damaged,
-    /// Backup that an operator has prepared for a restore.
-    Backup,
-    /// Files that are no database.
-    Other,
-    Database(Control),
-}
-
 /// Values of the control file.
 pub(super) struct Control {
     pub(super) system: u64,
     /// `true` after a shutdown with a checkpoint.
     pub(super) is_clean: bool,
-    pub(super) is_crashed_primary: bool,
+    pub(super) last_role: LastRole,
     /// Start of the last checkpoint record.
     pub(super) checkpoint: Lsn,
     /// Offset at which the next replay begins.
@@ -61,15 +43,15 @@ pub(super) struct Control {
     pub(super) segment_size: u64,
 }
 
-pub(super) fn inspect(settings: &Settings) -> Result<Content> {
-    match fs::read_dir(&settings.data).map(|mut entries| entries.next().is_none()) {
-        Err(error) if error.kind() != ErrorKind::NotFound => Err(cannot("read", &settings.data)(error)),
-        Err(_) | Ok(true) => Ok(Content::Empty),
-        Ok(false) if settings.data.join(RECOVERY_SIGNAL).exists() => Ok(Content::Backup),
-        Ok(false) if settings.work.join(REWINDING).exists() => Ok(Content::Damaged),
-        Ok(false) if !settings.data.join("PG_VERSION").exists() => Ok(Content::Other),
-        Ok(false) => read_control(settings).map(Content::Database),
-    }
+/// Returns the content of the data directory, unless that is a database.
+pub(super) fn find_other_content(settings: &Settings) -> Result<Option<Content>> {
+    Ok(match fs::read_dir(&settings.data).map(|mut entries| entries.next().is_none()) {
+        Err(error) if error.kind() != ErrorKind::NotFound => return Err(cannot("read", &settings.data)(error)),
+        Err(_) | Ok(true) => Some(Content::Empty),
+        Ok(false) if settings.data.join(RECOVERY_SIGNAL).exists() => Some(Content::Backup),
+        Ok(false) if settings.work.join(REWINDING).exists() => Some(Content::Damaged),
+        Ok(false) => (!settings.data.join("PG_VERSION").exists()).then_some(Content::Other),
+    })
 }
 
 pub(super) fn read_control(settings: &Settings) -> Result<Control> {
@@ -83,12 +65,17 @@ pub(super) fn read_control(settings: &Settings) -> Result<Control> {
     let read = || {
         let state = value("Database cluster state")?;
         let checkpoint = position("Latest checkpoint's TimeLineID", "Latest checkpoint location")?;
-        // A new copy has the state of its source.
-        let is_copy = [STANDBY_SIGNAL, "backup_label"].iter().any(|name| settings.data.join(name).exists());
+        let last_role = match state {
+            // A new copy has the state of its source.
+            _ if !label.is_empty() => LastRole::Standby,
+            "in production" | "shutting down" | "in crash recovery" => LastRole::CrashedPrimary,
+            "shut down" if !settings.data.join(STANDBY_SIGNAL).exists() => LastRole::StoppedPrimary,
+            _ => LastRole::Standby,
+        };
         Some(Control {
             system: value("Database system identifier")?.parse().ok()?,
             is_clean: state.starts_with("shut down"),
-            is_crashed_primary: !is_copy && matches!(state, "in production" | "shutting down" | "in crash recovery"),
+            last_role,
             checkpoint: checkpoint.lsn,
             redo: Lsn::parse(start.or(value("Latest checkpoint's REDO location"))?)?,
             applied: Position { lsn: Lsn(checkpoint.lsn.0 + 1), ..checkpoint }
@@ -130,6 +117,11 @@ pub(super) fn replace_file(path: &Path, text: &str) -> Result<bool> {
     written.map(|()| true).map_err(cannot("write", path))
 }
 
+/// Replaces a file in one step, which then survives a power failure.
+pub(super) fn store_file(path: &Path, text: &str) -> Result {
+    if replace_file(path, text)? { sync(path) } else { Ok(()) }
+}
+
 /// Makes a file or directory, and its name, survive a power failure.
 pub(super) fn sync(path: &Path) -> Result {
     path.ancestors().take(2).try_for_each(|it| open(it)?.sync_all()).map_err(cannot("write", path))
@@ -142,17 +134,39 @@ pub(super) fn delete(path: &Path) -> Result {
     sync(&path.with_file_name(""))
 }
 
-/// Returns the size of the tables in bytes, without other tablespaces.
-pub(super) fn measure(settings: &Settings) -> u64 {
-    let entries = |path: PathBuf| fs::read_dir(path).into_iter().flatten().flatten();
-    let files = entries(settings.data.join("base")).flat_map(|database| entries(database.path()));
-    files.filter_map(|it| Some(it.metadata().ok()?.len())).sum()
+/// Passes each file below a path to a function. Follows no links.
+fn visit_files(path: &Path, visit: &mut impl FnMut(&fs::Metadata)) {
+    for entry in fs::read_dir(path).into_iter().flatten().flatten() {
+        match entry.metadata() {
+            Ok(kind) if kind.is_dir() => visit_files(&entry.path(), visit),
+            other => other.iter().for_each(&mut *visit),
+        }
+    }
 }
 
-/// Checks the disks of the data and of the WAL.
+/// Returns the size of the tables in bytes.
+pub(super) fn measure(settings: &Settings) -> u64 {
+    let tablespaces = links::read(settings).into_iter().filter(|(link, _)| link != "pg_wal").map(|(_, it)| it);
+    let mut size = 0;
+    tablespaces.chain([settings.data.join("base")]).for_each(|it| visit_files(&it, &mut |file| size += file.len()));
+    size
+}
+
+/// Returns a number that changes with each file of the database.
+pub(super) fn fingerprint(settings: &Settings) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    for directory in links::read(settings).values().chain([&settings.data]) {
+        visit_files(directory, &mut |file| (file.ino(), file.len(), file.modified().ok()).hash(&mut hasher));
+    }
+    hasher.finish()
+}
+
+/// Checks the disks of the data, of the WAL and of the tablespaces.
 pub(super) fn find_low_space(settings: &Settings) -> Option<LowSpace> {
-    let low = [settings.data.clone(), settings.data.join("pg_wal")].into_iter().filter_map(|directory| {
-        let disk = nix::sys::statvfs::statvfs(&directory).ok()?;
+    let all =
+        [settings.data.clone(), settings.data.join("pg_wal")].into_iter().chain(links::read(settings).into_values());
+    let low = all.filter_map(|path| {
+        let (disk, directory) = (nix::sys::statvfs::statvfs(&path).ok()?, path.display().to_string());
         let [free, size] = [disk.blocks_available(), disk.blocks()].map(|it| it.saturating_mul(disk.fragment_size()));
         (free < (size / 10).min(ENOUGH_FREE)).then_some(LowSpace { directory, is_full: free < LEAST_FREE })
     });
@@ -176,26 +190,27 @@ pub(super) fn history_file(settings: &Settings, timeline: u32) -> String {
     read(&history_path(settings, timeline)).unwrap_or_default()
 }
 
-/// Returns the timelines that have a history file, lowest first.
-pub(super) fn known_timelines(settings: &Settings) -> Vec<u32> {
-    let names = names_in(&settings.data.join("pg_wal"));
-    names.iter().filter_map(|name| u32::from_str_radix(name.strip_suffix(".history")?, 16).ok()).collect()
+/// Returns the history of a log with this end.
+pub(super) fn history(settings: &Settings, end: Position) -> History {
+    History::parse(&history_file(settings, end.timeline), end)
 }
 
 /// Keeps the next promotion from using these timelines: the server takes the first one without a history file.
 pub(super) fn skip_timelines(settings: &Settings, timelines: std::ops::Range<u32>) -> Result {
     let mut missing = timelines.map(|it| history_path(settings, it)).filter(|path| !path.exists());
-    missing.try_for_each(|path| replace_file(&path, "").and_then(|_| sync(&path)))
+    missing.try_for_each(|path| store_file(&path, ""))
 }
 
-/// Makes the server start as a standby. It would refuse to follow a skipped timeline that is the newest one.
+/// Makes the server start as a standby of its own log. With the history of a later timeline, it would refuse to start,
+/// or leave its log at the fork. It gets that file again when it has replayed all that it has.
 pub(super) fn prepare_standby(settings: &Settings) -> Result {
-    let newest = known_timelines(settings).into_iter().rev().map(|it| history_path(settings, it));
-    for path in newest.take_while(|path| path.metadata().is_ok_and(|it| it.len() == 0)) {
-        fs::remove_file(&path).map_err(cannot("delete", &path))?;
-    }
-    let signal = settings.data.join(STANDBY_SIGNAL);
-    replace_file(&signal, "").and_then(|_| sync(&signal))
+    let names = names_in(&settings.data.join("pg_wal"));
+    let newest = names.iter().filter_map(|name| Some(Position::of_segment(name, 1)?.timeline)).max();
+    let known = names.iter().filter_map(|name| u32::from_str_radix(name.strip_suffix(".history")?, 16).ok());
+    known
+        .filter(|it| newest.is_some_and(|newest| *it > newest))
+        .try_for_each(|it| delete(&history_path(settings, it)))?;
+    store_file(&settings.data.join(STANDBY_SIGNAL), "")
 }
 
 #[cfg(test)]

@@ -4,10 +4,10 @@
 use super::query::Sessions;
 use super::settings::{Settings, describe_refusal};
 use super::{Result, access, directory, server};
-use crate::risk::DatabaseRisk;
+use postgresql::{DatabaseRisk, Digests, list_names};
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::PathBuf;
@@ -24,12 +24,6 @@ const RULES: &str = "pg_hba.conf";
 /// Starts of the names of settings that belong to one host, or that the agent replaces.
 const LOCAL: &str = "cluster_name data_directory external_pid_file hba_file ident_file listen_addresses port primary_ \
     recovery_target restore_command ssl_cert_file ssl_key_file synchronous_standby_names unix_socket_directories";
-
-/// Maximum number of names in a risk.
-const MAX_NAMES: usize = 6;
-
-/// Short hashes of the settings in the files. All roles can read them, so they have a key, whose own hash has no name.
-pub(super) type Digests = BTreeMap<String, u16>;
 
 /// Result of `files.sql`.
 #[derive(Clone, Default, PartialEq, Deserialize)]
@@ -154,9 +148,4 @@ pub(super) fn use_own_rules(settings: &Settings) {
 /// Returns `true` for the file of `ALTER SYSTEM`.
 fn is_altered(file: &std::path::Path) -> bool {
     file.ends_with("postgresql.auto.conf")
-}
-
-/// Returns the first names for a risk, if there are any.
-pub(super) fn list_names<'n>(names: impl IntoIterator<Item = &'n String>) -> Option<Vec<String>> {
-    Some(Vec::from_iter(BTreeSet::from_iter(names).into_iter().take(MAX_NAMES).cloned())).filter(|it| !it.is_empty())
 }

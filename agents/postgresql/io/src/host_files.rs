@@ -1,7 +1,7 @@
 //! Files of the operator in the data directory, which a rewind or a copy replaces with those of the primary.
 
+use super::cannot;
 use super::directory::{self, names_in};
-use super::error::cannot;
 use super::settings::Settings;
 use super::{Result, server};
 use std::fs;

@@ -1,4 +1,4 @@
-//! The resource agent `postgresql`. The package `postgresql` has its decisions, and the argument for their safety.
+//! The resource agent `postgresql`. The package `postgresql` has its state machine, and the argument for its safety.
 //!
 //! `start` leaves a [`supervisor`] running, which owns the server. The other actions are requests to it. So no action
 //! waits for a rewind or a copy, and the instances need no notifications.
@@ -10,35 +10,33 @@
 mod access;
 mod archive;
 mod directory;
-mod error;
 mod files;
-mod handover;
 mod host_files;
 mod limits;
+mod links;
 mod messages;
+mod observer;
 mod peers;
-mod primary;
 mod processes;
-mod promotion;
 mod psql;
 mod query;
 mod relay;
 mod repair;
 mod requests;
-mod risk;
 mod server;
 mod settings;
-mod standby;
+mod shell;
 mod supervisor;
 mod validation;
 mod wal;
 
-use error::Error;
 use nix::sys::signal::{Signal, killpg};
+use postgresql::{Error, Result};
 use requests::{Reply, Request};
 use resource_agents::Outcome;
 use settings::Settings;
-use std::io::Write;
+use std::io::{self, Write};
+use std::path::Path;
 use std::time::Duration;
 
 /// Name of the agent.
@@ -50,12 +48,15 @@ const SUPERVISE: &str = "supervise";
 /// Action that runs the relay.
 const RELAY: &str = "relay";
 
-type Result<T = ()> = std::result::Result<T, Error>;
+/// Returns a function that converts a failed access to a file.
+fn cannot(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> Error {
+    move |error| Error::File { action, path: path.to_owned(), cause: error.to_string() }
+}
 
 /// Runs an OCF action; returns the exit status.
 pub fn run(action: &str) -> u8 {
     if action == "meta-data" {
-        return u8::from(std::io::stdout().write_all(include_bytes!("metadata.xml")).is_err());
+        return u8::from(io::stdout().write_all(include_bytes!("metadata.xml")).is_err());
     }
     let (outcome, reason) = match Settings::from_environment() {
         Ok(settings) => run_action(action, settings),
@@ -63,7 +64,7 @@ pub fn run(action: &str) -> u8 {
         Err(_) if matches!(action, "monitor" | "stop") => (Outcome::NotRunning, None),
         Err(why) => (Outcome::InvalidParameter, Some(why.to_string())),
     };
-    let _ = reason.map(|reason| writeln!(std::io::stderr(), "ocf-exit-reason:{reason}"));
+    let _ = reason.map(|reason| writeln!(io::stderr(), "ocf-exit-reason:{reason}"));
     outcome.code() as u8
 }
 

@@ -1,18 +1,16 @@
 //! Exchange with the other instances, through attributes of the cluster.
 
-use super::files::Digests;
 use super::settings::Settings;
 use super::{Error, Result};
 use api::control::{ControlRequest, EventQuery};
-use api::replication::{FORCE_PROMOTION, Lags, REPLICATION, Replication};
+use api::replication::{FORCE_PROMOTION, REPLICATION};
 use api::summary::{NodeCondition, ResourceSummary, Summary};
-use api::{Attribute, AttributeTarget};
+use api::{Attribute, AttributeTarget, Attributes};
 use client::{Client, DaemonOptions, Failure, Output, TemporaryAttributes};
 use config::{Address, Config, NodeId};
-use postgresql::{Archive, Data, Nodes, Record, Slots};
-use serde::{Deserialize, Serialize};
+use postgresql::{Nodes, OfPrimary, Record, Report, Sites, Snapshot};
 use serde_json::json;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// Prefix of promotion scores.
@@ -24,86 +22,6 @@ fn primary_prefixes() -> [&'static str; 4] {
     row.measurements.try_into().expect("the row lists lags, archive, slots and settings")
 }
 
-/// Address of a server.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Endpoint {
-    /// First address of the node in the cluster file. Instances do not report it.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub(super) host: String,
-    pub(super) port: u16,
-}
-
-/// State that an instance reports to the others.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Report {
-    #[serde(flatten)]
-    pub(super) replication: Replication,
-    #[serde(flatten)]
-    pub(super) endpoint: Endpoint,
-    /// Content of the data directory, if it is known and there is no primary.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) data: Option<Data>,
-    /// Random number of the promotion of this instance, while it compares.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) promotion: Option<u64>,
-    /// Promotions that had begun when `data` was read.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub(super) seen: BTreeSet<u64>,
-    /// State of the archive, if there is no primary.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) archive: Option<Archive>,
-    /// `true` if an operator has prepared the data directory for a restore, and no primary has run since.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(super) is_restore: bool,
-}
-
-/// State that only a primary reports, in the order of [`primary_prefixes`]. Each part is `None` until it is known.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct OfPrimary {
-    pub(super) lags: Option<Lags>,
-    /// State of the archive, as a list with at most one item.
-    pub(super) archive: Option<Vec<Archive>>,
-    pub(super) slots: Option<Slots>,
-    pub(super) settings: Option<Digests>,
-}
-
-/// State of the database in the cluster.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Snapshot {
-    pub(super) record: Option<Record>,
-    /// `true` if the database has existed, but a restore of the cluster has lost its record.
-    #[serde(default)]
-    pub(super) has_lost_record: bool,
-    /// Reports of the other instances.
-    pub(super) reports: BTreeMap<NodeId, Report>,
-    /// All other nodes that can run an instance.
-    pub(super) nodes: Nodes,
-    /// Site of each node, as the name and value of the attribute in `spread`; empty without that option.
-    pub(super) sites: Sites,
-    /// Addresses of these nodes, and of this one.
-    pub(super) hosts: Vec<String>,
-    /// `true` if an operator has forced the promotion of this instance.
-    pub(super) is_forced: bool,
-    /// State of the recorded primary, if it runs on another node.
-    pub(super) of_primary: OfPrimary,
-}
-
-/// Description of the site or rack of each node.
-type Sites = BTreeMap<NodeId, String>;
-
-impl Snapshot {
-    /// Returns `true` if `spread` regards two nodes as being lost together.
-    pub(super) fn are_neighbours(&self, one: &NodeId, other: &NodeId) -> bool {
-        self.sites.get(one).is_some_and(|site| self.sites.get(other) == Some(site))
-    }
-
-    /// Returns the record and the address of the primary, if it runs on another node.
-    pub(super) fn primary(&self) -> Option<(&Record, &Endpoint)> {
-        let record = self.record.as_ref()?;
-        Some((record, &self.reports.get(&record.primary).filter(|it| it.replication.state.is_primary())?.endpoint))
-    }
-}
-
 /// Connection to the daemon, which outlasts its restarts.
 pub(super) struct Peers {
     name: String,
@@ -112,7 +30,7 @@ pub(super) struct Peers {
     /// Temporary attributes of this node at the last read.
     own: BTreeMap<String, String>,
     /// Text of the cluster file at the last read, its members, and their sites.
-    file: (String, Members, Sites),
+    file: (String, Members, BTreeMap<NodeId, String>),
 }
 
 /// Addresses of each node that can run an instance.
@@ -132,6 +50,18 @@ fn reports_in(attributes: &TemporaryAttributes, name: &str, members: &Members) -
         Some((node.clone(), report))
     });
     reports.collect()
+}
+
+/// Returns the sites of the cluster file, each "NAME VALUE", after that of a node attribute with the same name. Both
+/// count, so that a mistyped attribute cannot turn a neighbour into a distant node.
+fn sites_in(file: &BTreeMap<NodeId, String>, temporary: &TemporaryAttributes, permanent: &Attributes) -> Sites {
+    let of_node = |(node, site): (&NodeId, &String)| {
+        let name = site.split(' ').next().unwrap_or_default();
+        let values = [temporary, &permanent.nodes].into_iter().filter_map(|all| all.get(node)?.get(name));
+        let moved = values.map(|value| format!("{name} {value}")).filter(|it| it != site);
+        (node.clone(), moved.chain([site.clone()]).collect())
+    };
+    file.iter().map(of_node).collect()
 }
 
 fn parse<T: serde::de::DeserializeOwned>(attribute: Option<&String>) -> Option<T> {
@@ -175,12 +105,11 @@ impl Peers {
 
     pub(super) fn read(&mut self) -> Result<Snapshot> {
         let (mut nodes, permanent) = self.call(Client::request_attributes)?;
-        self.own = nodes.remove(&self.node).unwrap_or_default();
         let name = self.attribute_name(REPLICATION);
         let text = self.call(Client::request_config_text)?.0;
         if text != self.file.0 {
             let config = config::parse_stored(&text).config.ok_or(Error::of_cluster("cannot read the cluster file"))?;
-            let mut sites = Sites::new();
+            let mut sites = BTreeMap::new();
             if config.written.resources.iter().any(|it| !config.written.spread_attributes(it).is_empty()) {
                 // After a rename, the resource has another name than its service.
                 let summary = self.call(Client::request_status)?;
@@ -188,7 +117,10 @@ impl Peers {
             }
             self.file = (text, members_in(&config), sites);
         }
+        let sites = sites_in(&self.file.2, &nodes, &permanent);
+        self.own = nodes.remove(&self.node).unwrap_or_default();
         let record: Option<Record> = parse(permanent.cluster.get(&name));
+        let possible = record.is_none().then(|| self.possible_nodes().ok()).flatten();
         let primary =
             record.as_ref().filter(|it| self.file.1.contains_key(&it.primary)).and_then(|it| nodes.get(&it.primary));
         let [_, archive, slots, settings] = primary_prefixes().map(|prefix| primary?.get(&self.attribute_name(prefix)));
@@ -204,7 +136,8 @@ impl Peers {
             reports: reports_in(&nodes, &name, &self.file.1),
             is_forced: self.own.get(&self.attribute_name(FORCE_PROMOTION)).is_some_and(|value| value == "true"),
             nodes: self.file.1.keys().filter(|it| **it != self.node).cloned().collect(),
-            sites: self.file.2.clone(),
+            possible,
+            sites,
             hosts: self.file.1.values().flatten().cloned().collect(),
         })
     }
@@ -259,6 +192,12 @@ impl Peers {
         self.call(|it| it.request_change(&ControlRequest::SetAttribute { attribute })).map(drop)
     }
 
+    /// Makes the daemon run the monitor of this instance now.
+    pub(super) fn request_monitor(&mut self) -> Result {
+        let service = config::ResourceId::new(&self.name).map_err(Error::of_cluster)?;
+        self.call(|it| it.request_change(&ControlRequest::MonitorNow { service })).map(drop)
+    }
+
     /// Checks that this node can run an instance.
     pub(super) fn check_member(&mut self) -> Result {
         let is_member = self.read().map(|_| self.file.1.contains_key(&self.node))?;
@@ -279,7 +218,7 @@ impl Peers {
     }
 
     /// Returns the nodes that get an instance, and those that may get one when they are online.
-    pub(super) fn possible_nodes(&mut self) -> Result<Nodes> {
+    fn possible_nodes(&mut self) -> Result<Nodes> {
         let summary = self.call(Client::request_status)?;
         let row = self.own_row(&summary).filter(|it| !it.planned.is_empty()).ok_or(Error::NoPlan)?;
         let possible = summary.nodes.iter().filter(|node| {
@@ -308,6 +247,17 @@ mod tests {
         let reports = reports_in(&attributes.into(), "report", &members_in(&config::parse(file).config.unwrap()));
         let hosts = Vec::from_iter(reports.iter().map(|(node, it)| (node.as_str(), it.endpoint.host.as_str())));
         assert_eq!(hosts, [("member", "10.0.0.1")]);
+    }
+
+    #[test]
+    fn a_node_that_an_attribute_has_moved_is_at_both_sites() {
+        let node = config::NodeId::new("alpha").unwrap();
+        let sites = |value: &str| {
+            let attributes = [(node.clone(), [("site".to_owned(), value.to_owned())].into())].into();
+            super::sites_in(&[(node.clone(), "site east".to_owned())].into(), &attributes, &Default::default())
+        };
+        assert_eq!(sites("west")[&node], ["site west", "site east"]);
+        assert_eq!(sites("east")[&node], ["site east"]);
     }
 
     /// An agent ignores an attribute that it cannot read, so later releases must keep these forms.

@@ -1,6 +1,6 @@
 //! Session of `psql`. A new process for each query would double the time of a switchover.
 
-use super::error::cannot;
+use super::cannot;
 use super::settings::{Settings, first_error};
 use super::{Error, Result};
 use std::io::{self, BufRead, BufReader, Read, Write};

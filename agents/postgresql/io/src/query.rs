@@ -1,11 +1,10 @@
 //! SQL of the agent.
 
-use super::peers::Endpoint;
+use super::links::Links;
 use super::psql::Psql;
 use super::settings::Settings;
 use super::{Error, Result, access, server};
-use postgresql::{ArchiverState, History, LocalSlots, Lsn, Position, PrimaryLog};
-use serde::Deserialize;
+use postgresql::{Endpoint, History, Lsn, Position, PrimaryLog, SlotChange, State};
 use serde::de::DeserializeOwned;
 use std::time::Duration;
 
@@ -47,47 +46,6 @@ pub(super) fn replies(settings: &Settings) -> bool {
         let status = settings.command("pg_isready").args(["--quiet", "--dbname", &connection]).status();
         status.is_ok_and(|it| it.success())
     })
-}
-
-/// State of a running server.
-#[derive(Debug, Deserialize)]
-pub(super) struct State {
-    pub(super) is_standby: bool,
-    /// Settings of the agent that `ALTER SYSTEM` has replaced.
-    pub(super) overridden: Vec<String>,
-    /// Settings with which acknowledged writes can be lost.
-    pub(super) unsafe_settings: Option<String>,
-    pub(super) standby_names: String,
-    /// Value of `primary_conninfo`.
-    pub(super) upstream: String,
-    pub(super) senders: Vec<Sender>,
-    /// Timeline that a standby receives now.
-    pub(super) received_timeline: Option<u32>,
-    /// `true` if a standby has replayed all its WAL, and gets no more.
-    pub(super) lacks_wal: bool,
-    /// End of the received WAL. After a start, this is `None` until all WAL on the disk is replayed, and then too low.
-    pub(super) received: Option<Lsn>,
-    pub(super) is_paused: bool,
-    /// Time of the last replayed commit.
-    pub(super) last_commit: Option<String>,
-    pub(super) slots: LocalSlots,
-    /// State of the archiver, if this is a primary that archives its WAL.
-    pub(super) archiver: Option<ArchiverState>,
-    /// Size of a WAL segment, in bytes.
-    pub(super) segment_size: u64,
-    /// End of the flushed WAL of a primary, or the replayed WAL of a standby. It is read after all other fields.
-    #[serde(skip)]
-    pub(super) lsn: Lsn,
-}
-
-/// Connection of a standby to this server.
-#[derive(Debug, Deserialize)]
-pub(super) struct Sender {
-    pub(super) name: String,
-    pub(super) is_streaming: bool,
-    pub(super) may_confirm: bool,
-    pub(super) flushed: Option<Lsn>,
-    pub(super) replayed: Option<Lsn>,
 }
 
 /// Sessions on the server of this instance.
@@ -154,6 +112,21 @@ impl Sessions {
         Ok(Position { timeline, lsn: History::start_of_last(&file) })
     }
 
+    /// Changes slots. A failure does not prevent the other changes.
+    pub(super) fn change_slots(&mut self, changes: Vec<(String, SlotChange)>) -> Result {
+        let results = changes.into_iter().map(|(name, change)| {
+            let name = name.replace(|it: char| !it.is_ascii_alphanumeric(), "_");
+            self.run(&match change {
+                SlotChange::Create { keeps_wal } => {
+                    format!("SELECT pg_create_physical_replication_slot('{name}', {keeps_wal});")
+                }
+                SlotChange::Advance(lsn) => format!("SELECT pg_replication_slot_advance('{name}', '{lsn}');"),
+                SlotChange::Drop => format!("SELECT pg_drop_replication_slot('{name}');"),
+            })
+        });
+        Vec::from_iter(results).into_iter().try_for_each(|it| it.map(drop))
+    }
+
     /// Creates or updates [`ROLE`], with the rights that a rewind needs.
     pub(super) fn create_role(&mut self) -> Result {
         let password = self.settings.password.replace('\\', "\\\\").replace('\'', "''");
@@ -175,24 +148,35 @@ fn parse_identity(row: &str) -> Result<(u64, Position)> {
     read().ok_or_else(|| Error::Reply(row.to_owned()))
 }
 
-/// Reads the system identifier and the log of a server, if it is a primary. Connections for the replication are still
-/// free when clients use all others.
-pub(super) fn read_primary_log(settings: &Settings, endpoint: &Endpoint) -> Result<Option<(u64, PrimaryLog)>> {
-    let run = |kind, script: &str| {
-        Psql::start(settings, &format!("{} replication={kind}", tool_connection(settings, endpoint)))?
-            .run(script, TIMEOUT)
-    };
+/// Runs a script on another instance, in a connection for this `kind` of replication. These are still free when clients
+/// use all others.
+fn run_remote(settings: &Settings, endpoint: &Endpoint, kind: &str, script: &str) -> Result<Vec<String>> {
+    Psql::start(settings, &format!("{} replication={kind}", tool_connection(settings, endpoint)))?.run(script, TIMEOUT)
+}
+
+/// Reads the log of a server, if it is a primary.
+pub(super) fn read_primary_log(settings: &Settings, endpoint: &Endpoint) -> Result<Option<PrimaryLog>> {
     // Each kind has its own rules in `pg_hba.conf`, and a standby needs both.
-    let (system, end) = parse_identity(&run("true", IDENTIFY)?.concat())?;
+    let (system, end) = parse_identity(&run_remote(settings, endpoint, "true", IDENTIFY)?.concat())?;
+    let file = format!("encode(pg_read_binary_file('pg_wal/{}'), 'escape')", History::file_name(end.timeline));
     let script = format!(
-        "SELECT json_build_array(pg_is_in_recovery(), encode(pg_read_binary_file('pg_wal/{}'), 'escape'),
-             pg_size_bytes(current_setting('wal_segment_size')), array_agg(name))
+        "SELECT json_build_array(pg_is_in_recovery(), {}, pg_size_bytes(current_setting('wal_segment_size')),
+             array_agg(name))
          FROM pg_ls_dir('pg_wal', true, false) name WHERE length(name) = 24;",
-        History::file_name(end.timeline)
+        if end.timeline == 1 { "''" } else { &file }
     );
-    let (is_standby, file, size, names): (bool, String, u64, _) = parse(run("database", &script)?.first())?;
+    let (is_standby, file, size, names): (bool, String, u64, _) =
+        parse(run_remote(settings, endpoint, "database", &script)?.first())?;
     let history = History::parse(&file, end);
-    Ok((!is_standby).then(|| (system, PrimaryLog { oldest: history.oldest_in(&names, size), history })))
+    Ok((!is_standby).then(|| PrimaryLog { system, oldest: history.oldest_in(&names, size), history }))
+}
+
+/// Reads the major version of another instance, and the directories of its tablespaces.
+pub(super) fn read_tablespaces(settings: &Settings, endpoint: &Endpoint) -> Result<(u32, Links)> {
+    let script = "SELECT json_build_array(current_setting('server_version_num')::int / 10000,
+            coalesce(jsonb_object_agg('pg_tblspc/' || oid, pg_tablespace_location(oid)), '{}'))
+        FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%';";
+    parse(run_remote(settings, endpoint, "database", script)?.first())
 }
 
 /// Makes this or an `other` instance write a checkpoint, and waits for its end.

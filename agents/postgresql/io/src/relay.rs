@@ -1,11 +1,11 @@
 //! Child of the supervisor that keeps the rights of the daemon. It runs only the [`Call`]s, for its own instance, and
 //! ends with the supervisor. Its input is a socket for these calls. Its output has a byte for each cluster event.
 
-use super::peers::{self, OfPrimary, Peers, Report};
+use super::peers::{self, Peers};
 use super::requests::{own_command, read_line, write_line};
 use super::settings::Settings;
 use super::{Error, RELAY, Result};
-use postgresql::Record;
+use postgresql::{OfPrimary, Record, Report};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -23,7 +23,7 @@ pub(super) enum Call {
     EndForce,
     Store(Record),
     IsManaged,
-    PossibleNodes,
+    MonitorNow,
 }
 
 /// Connection of the supervisor to its relay.
@@ -66,7 +66,7 @@ pub(super) fn run(settings: &Settings) -> Result {
             Call::EndForce => encode(peers.set(api::replication::FORCE_PROMOTION, None)),
             Call::Store(record) => encode(peers.store(&record)),
             Call::IsManaged => encode(peers.is_managed()),
-            Call::PossibleNodes => encode(peers.possible_nodes()),
+            Call::MonitorNow => encode(peers.request_monitor()),
         };
         let _ = write_line(&stream, &reply);
     }

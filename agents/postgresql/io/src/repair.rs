@@ -1,17 +1,18 @@
 //! Long work on a data directory. A power failure at any point leaves a state from which the next start continues.
 
 use super::access::LAST_RULE;
-use super::directory::{self, REWINDING, delete, names_in, replace_file, sync};
-use super::error::cannot;
-use super::peers::Endpoint;
+use super::cannot;
+use super::directory::{self, REWINDING, delete, names_in, store_file, sync};
+use super::links::{self, Links};
 use super::settings::{Settings, first_error};
-use super::{Error, Result, archive, host_files, processes, query, server};
-use api::replication::ReplicationState;
-use postgresql::{History, Lsn, Position};
+use super::{Error, Result, archive, host_files, processes, query, server, wal};
+use postgresql::{Archive, Endpoint, Lsn, Position, Repair};
 use std::fs;
-use std::io::{self, Read};
+use std::io::{self, BufRead, BufReader, Read};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
+use std::process::{Command, Stdio};
+use std::sync::Mutex;
 use std::time::Duration;
 
 /// Maximum number of rewinds whose discarded WAL is kept.
@@ -20,82 +21,51 @@ const MAX_DISCARDED: usize = 3;
 /// Maximum size of the WAL that is kept of one rewind, in bytes.
 const MAX_DISCARDED_SIZE: u64 = 1 << 30;
 
-/// Starts of all messages that `pg_rewind --progress` prints before it changes the directory.
-const BEFORE_CHANGES: [&str; 8] =
-    ["connected to", "servers diverged", "rewinding from", "reading ", "error: ", "detail: ", "hint: ", "warning: "];
-
 /// Timeout of the shutdown of a server.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(600);
 
-/// Work that needs a stopped server.
-#[derive(Clone, Debug)]
-pub(super) enum Repair {
-    /// Creates a new database.
-    Create,
-    /// Completes the crash recovery of a primary.
-    Recover,
-    /// Only stops the server, which then starts with other settings.
-    Restart,
-    /// Replays the archive into a backup, up to the target that an operator has set.
-    Restore,
-    /// Gets the segments of the primary's log between two offsets from the archive.
-    Fetch(History, (Lsn, Lsn)),
-    /// Returns to the offset at which the log left that of the primary.
-    Rewind(Endpoint, Lsn),
-    /// Replaces the data with a copy of the primary. Has the offset at which the logs forked, if they did.
-    Copy(Endpoint, Option<Lsn>),
+/// Part of a repair that is done, in percent.
+pub(super) type Percent = Mutex<Option<u8>>;
+
+/// Runs a repair. After a restore, returns the state of the archive.
+pub(super) fn run(settings: &Settings, repair: &Repair, percent: &Percent) -> Result<Option<Archive>> {
+    processes::shut_down(settings, SHUTDOWN_TIMEOUT)?;
+    match repair {
+        Repair::Create => replace_data(settings, &Links::new(), |new| create(settings, new))?,
+        Repair::Restart => {}
+        Repair::Trim(end) => wal::trim(settings, *end)?,
+        Repair::Restore => return restore(settings).map(|()| archive::after_restore(settings)),
+        Repair::Fetch(history, range) => archive::fetch(settings, history, *range, percent)?,
+        Repair::Rewind(primary, fork) => rewind(settings, primary, *fork, percent)?,
+        Repair::Copy(primary, fork) => copy(settings, primary, *fork, percent)?,
+    }
+    Ok(None)
 }
 
-impl Repair {
-    pub(super) fn state(&self) -> ReplicationState {
-        match self {
-            Repair::Restore => ReplicationState::Restoring,
-            Repair::Rewind(..) => ReplicationState::Rewinding,
-            Repair::Copy(..) => ReplicationState::Copying,
-            Repair::Create | Repair::Recover | Repair::Restart | Repair::Fetch(..) => ReplicationState::Starting,
+/// Runs a program with `--progress`, which makes it print lines such as "12/48 kB (25%)".
+fn run_with_progress(command: &mut Command, percent: &Percent) -> Result {
+    let spawned = command.arg("--progress").stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
+    let (mut child, mut text) = (spawned.map_err(cannot("run", command.get_program().as_ref()))?, String::new());
+    for line in BufReader::new(child.stderr.take().expect("it is piped")).split(b'\n').map_while(io::Result::ok) {
+        let line = String::from_utf8_lossy(&line);
+        match line.split_once("%)").and_then(|(start, _)| start.rsplit('(').next()?.parse().ok()) {
+            Some(done) => *percent.lock().expect("a panic ends the process") = Some(done),
+            None => text += &format!("{line}\n"),
         }
     }
-
-    /// Returns the name of the work in messages.
-    pub(super) fn name(&self) -> &'static str {
-        match self {
-            Repair::Create => "initdb",
-            Repair::Restart => "a restart",
-            Repair::Recover => "the crash recovery",
-            Repair::Restore => "the restore",
-            Repair::Fetch(..) => "restore_command",
-            Repair::Rewind(..) => "pg_rewind",
-            Repair::Copy(..) => "pg_basebackup",
-        }
-    }
-
-    pub(super) fn run(&self, settings: &Settings) -> Result {
-        processes::shut_down(settings, SHUTDOWN_TIMEOUT)?;
-        match self {
-            Repair::Create => replace_data(settings, |new| create(settings, new)),
-            Repair::Restart => Ok(()),
-            Repair::Recover => server::recover(settings),
-            Repair::Restore => restore(settings),
-            Repair::Fetch(history, range) => archive::fetch(settings, history, *range),
-            Repair::Rewind(primary, fork) => rewind(settings, primary, *fork),
-            Repair::Copy(primary, fork) => {
-                replace_data(settings, |new| copy(settings, new, primary, *fork))?;
-                host_files::restore(settings)
-            }
-        }
-    }
+    child.wait().is_ok_and(|it| it.success()).then_some(()).ok_or_else(|| Error::Program(first_error(&text)))
 }
 
-fn copy(settings: &Settings, new: &Path, primary: &Endpoint, fork: Option<Lsn>) -> Result {
-    let source = query::tool_connection(settings, primary);
-    let options =
-        ["--checkpoint=fast", "--no-manifest", "--no-password", "--label", archive::COPY_LABEL, "--dbname", &source];
-    let with_remedy = |why: Error| {
-        Error::Program(why.to_string().replace("is not empty", "is not empty; move the files of this tablespace away"))
-    };
-    settings.run_on(new, "pg_basebackup", &options).map_err(with_remedy)?;
-    host_files::save(settings)?;
-    fork.map_or(Ok(()), |fork| keep_discarded(settings, fork))
+fn copy(settings: &Settings, primary: &Endpoint, fork: Option<Lsn>, percent: &Percent) -> Result {
+    let (links, options) = links::plan_copy(settings, query::read_tablespaces(settings, primary)?)?;
+    replace_data(settings, &links, |new| {
+        let mut command = settings.command("pg_basebackup");
+        command.args(["--checkpoint=fast", "--no-manifest", "--no-password", "--label", archive::COPY_LABEL]);
+        command.args(options).args(["--dbname", &query::tool_connection(settings, primary), "-D"]).arg(new);
+        run_with_progress(&mut command, percent).and_then(|()| host_files::save(settings))?;
+        fork.map_or(Ok(()), |fork| keep_discarded(settings, fork))
+    })?;
+    host_files::restore(settings)
 }
 
 /// Runs the server without clients until it has begun a new timeline.
@@ -107,45 +77,36 @@ fn restore(settings: &Settings) -> Result {
     let path = settings.data.join("postgresql.auto.conf");
     let text = directory::read(&path).unwrap_or_default();
     let kept = String::from_iter(text.split_inclusive('\n').filter(|line| !line.starts_with("recovery_target")));
-    replace_file(&path, &kept).and_then(|_| sync(&path))
+    store_file(&path, &kept)
 }
 
 fn create(settings: &Settings, new: &Path) -> Result {
     settings.run_on(new, "initdb", &["--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"])?;
     let path = new.join("pg_hba.conf");
     let rules = directory::read(&path).map_err(cannot("read", &path))?;
-    replace_file(&path, &format!("{LAST_RULE}\n{rules}host all all samenet scram-sha-256\n"))?;
-    sync(&path)
+    store_file(&path, &format!("{LAST_RULE}\n{rules}host all all samenet scram-sha-256\n"))
 }
 
-fn rewind(settings: &Settings, primary: &Endpoint, fork: Lsn) -> Result {
+fn rewind(settings: &Settings, primary: &Endpoint, fork: Lsn, percent: &Percent) -> Result {
     // Before its first checkpoint, pg_rewind 15 takes the primary to be on the old timeline.
     query::request_checkpoint(settings, Some(primary))?;
     keep_discarded(settings, fork)?;
     host_files::save(settings)?;
     let mark = settings.work.join(REWINDING);
-    replace_file(&mark, "").and_then(|_| sync(&mark))?;
+    store_file(&mark, "")?;
     if !directory::read_control(settings)?.is_clean {
         server::recover(settings)?;
     }
     host_files::delete_links(settings)?;
-    let mut command = settings.command("pg_rewind");
-    command.args(["--progress", "--no-ensure-shutdown", "--source-server", &query::tool_connection(settings, primary)]);
-    let ended = command.arg("-D").arg(&settings.data).output().map_err(cannot("run", "pg_rewind".as_ref()))?;
-    let text = String::from_utf8_lossy(&ended.stderr);
-    // A signal has no exit code.
-    if ended.status.success() || ended.status.code().is_some() && has_changed_nothing(&text) {
+    let (mut command, before) = (settings.command("pg_rewind"), directory::fingerprint(settings));
+    command.args(["--no-ensure-shutdown", "--source-server", &query::tool_connection(settings, primary), "-D"]);
+    let result = run_with_progress(command.arg(&settings.data), percent);
+    if result.is_ok() || directory::fingerprint(settings) == before {
         host_files::restore(settings)?;
         directory::prepare_standby(settings)?;
         delete(&mark)?;
     }
-    ended.status.success().then_some(()).ok_or_else(|| Error::Program(first_error(&text)))
-}
-
-/// Returns `true` if the output of a failed rewind shows that it has only read.
-fn has_changed_nothing(output: &str) -> bool {
-    let mut messages = output.lines().filter_map(|line| line.strip_prefix("pg_rewind: "));
-    !output.contains("copied") && messages.all(|it| BEFORE_CHANGES.iter().any(|start| it.starts_with(start)))
+    result
 }
 
 /// Copies the segments from the fork on, and deletes the oldest such copies.
@@ -163,7 +124,7 @@ fn keep_discarded(settings: &Settings, fork: Lsn) -> Result {
         .try_for_each(|it| delete(&it))?;
     let (size, names) = (control.segment_size, names_in(&wal));
     let segments = names.iter().filter_map(|name| Some((name, Position::of_segment(name, size)?)));
-    let history = History::parse(&directory::history_file(settings, control.applied.timeline), control.applied);
+    let history = directory::history(settings, control.applied);
     // Later segments are only reserved space. A standby that has crashed does not know its end.
     let is_written = |start: Position| start.lsn <= control.applied.lsn || !control.is_clean;
     let discarded = segments
@@ -184,33 +145,26 @@ fn identity(data: &Path) -> Option<String> {
     Some(format!("{} {}\n", file.ino(), created.as_nanos()))
 }
 
-/// Lets `fill` create a complete data directory, and only then replaces the old one. That is deleted if the agent has
-/// created it, and otherwise renamed.
-fn replace_data(settings: &Settings, fill: impl FnOnce(&Path) -> Result) -> Result {
+/// Lets `fill` create a complete data directory with these links, and only then replaces the old one. That is deleted if
+/// the agent has created it, and otherwise renamed.
+fn replace_data(settings: &Settings, links: &Links, fill: impl FnOnce(&Path) -> Result) -> Result {
     let (data, [new, old, created]) = (&settings.data, ["new", "old", "created"].map(|name| settings.work.join(name)));
     [&new, &old].into_iter().try_for_each(|it| delete(it))?;
     fill(&new)?;
+    let is_own = directory::read(&created).is_ok_and(|known| Some(known) == identity(data));
+    let kept = (!is_own).then(|| jiff::Timestamp::now().strftime("replaced-%Y%m%d-%H%M%S").to_string());
+    if !links.is_empty() {
+        store_file(&settings.work.join(REWINDING), "").and_then(|()| links::remember(settings, links.clone()))?;
+        links::replace_files(links, &new, kept.as_deref())?;
+    }
     if !names_in(data).is_empty() {
-        let is_own = directory::read(&created).is_ok_and(|known| Some(known) == identity(data));
-        let kept = data.with_added_extension(jiff::Timestamp::now().strftime("replaced-%Y%m%d-%H%M%S").to_string());
-        let target = if is_own { &old } else { &kept };
-        fs::rename(data, target).map_err(cannot("rename", data))?;
+        let target = kept.map_or(old.clone(), |kept| data.with_added_extension(kept));
+        fs::rename(data, &target).map_err(cannot("rename", data))?;
         server::log(settings, &format!("the old data directory is now {}", target.display()));
         sync(&settings.work)?;
     }
     delete(&settings.work.join(REWINDING))?;
-    replace_file(&created, &identity(&new).unwrap_or_default()).and_then(|_| sync(&created))?;
+    store_file(&created, &identity(&new).unwrap_or_default())?;
     fs::rename(&new, data).map_err(cannot("create", data))?;
     sync(data).and_then(|()| delete(&old))
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn only_a_rewind_that_has_not_begun_to_copy_has_changed_nothing() {
-        let start = "pg_rewind: connected to server\npg_rewind: reading source file list\n";
-        let error = "pg_rewind: error: server closed the connection unexpectedly\n\tThis probably means";
-        assert!(super::has_changed_nothing(&format!("{start}{error}")));
-        assert!(!super::has_changed_nothing(&format!("{start}pg_rewind: need to copy 52 MB\n{error}")));
-    }
 }

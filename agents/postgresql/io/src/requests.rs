@@ -1,6 +1,6 @@
 //! Requests of the agent's actions to the supervisor, over a socket next to that of the daemon.
 
-use super::error::cannot;
+use super::cannot;
 use super::settings::{Reloadable, Settings};
 use super::{AGENT, Error, Result, SUPERVISE};
 use nix::sys::socket::{getsockopt, sockopt};

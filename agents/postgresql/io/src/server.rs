@@ -1,12 +1,11 @@
 //! Start of the server, and the settings that the agent passes to it.
 
-use super::error::cannot;
-use super::peers::Endpoint;
+use super::cannot;
 use super::settings::{Settings, output};
 use super::{Error, Result, access, directory, messages, processes, query};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use postgresql::Nodes;
+use postgresql::{Endpoint, Replicating, Server, standby_names};
 use std::fs;
 use std::os::unix::net::UnixDatagram;
 use std::os::unix::process::CommandExt;
@@ -49,12 +48,6 @@ pub(super) fn log(settings: &Settings, line: &str) {
     });
 }
 
-/// Returns the value of `synchronous_standby_names` for these standbys.
-pub(super) fn standby_names(standbys: &Nodes) -> String {
-    let names = api::join_names(standbys.iter().map(|node| format!("\"{node}\"")));
-    if names.is_empty() { names } else { format!("ANY 1 ({names})") }
-}
-
 /// Returns the value of `primary_conninfo` for this instance to follow.
 pub(super) fn upstream_setting(settings: &Settings, upstream: Option<&Endpoint>) -> String {
     upstream
@@ -67,23 +60,15 @@ pub(super) fn format_setting(name: &str, value: &str) -> String {
     format!("{name} = '{}'\n", value.replace('\\', "\\\\").replace('\'', "''").replace('\n', "\\n"))
 }
 
-/// Settings of the replication.
-pub(super) enum Replicating<'a> {
-    /// Instance from which a standby gets its WAL, and whether it has a slot there.
-    From(Option<&'a Endpoint>, bool),
-    /// Standbys of which one confirms each write, and the slots that logical consumers do not overtake.
-    To(&'a Nodes, &'a [String]),
-}
-
 /// Writes the main configuration file, which includes a file of the operator. A server that starts can miss the
 /// change, so callers compare its settings later.
-pub(super) fn configure(settings: &Settings, included: &Path, role: &Replicating<'_>) -> Result {
-    let (upstream, uses_slot, standbys, slots, limit) = match *role {
+pub(super) fn configure(settings: &Settings, included: &Path, role: &Replicating) -> Result {
+    let (upstream, uses_slot, standbys, slots, limit) = match role {
         // No standby has this name, so nothing is acknowledged after a promotion by hand.
         Replicating::From(upstream, uses_slot) => {
-            (upstream, uses_slot, &[settings.node.clone()].into(), &[][..], STANDBY_LIMITS)
+            (upstream.as_ref(), *uses_slot, &[settings.node.clone()].into(), &[][..], STANDBY_LIMITS)
         }
-        Replicating::To(standbys, slots) => (None, false, standbys, slots, ""),
+        Replicating::To(standbys, slots) => (None, false, standbys, &slots[..], ""),
     };
     let reserved = if settings.version() >= Some(16) { RESERVED_CONNECTIONS } else { "" };
     let mut text = format!(
@@ -99,6 +84,8 @@ pub(super) fn configure(settings: &Settings, included: &Path, role: &Replicating
         &if uses_slot { postgresql::slot_of(&settings.node) } else { String::new() },
     );
     text.extend(uses_slot.then_some("sync_replication_slots = on\nhot_standby_feedback = on\n"));
+    // Some versions refuse the name of a missing slot.
+    let slots = Vec::from_iter(slots.iter().filter(|it| settings.data.join("pg_replslot").join(it).exists()).cloned());
     text.extend(slots.first().map(|_| format_setting("synchronized_standby_slots", &slots.join(","))));
     if directory::replace_file(&settings.work.join("postgresql.conf"), &text)? {
         reload(settings);
@@ -169,7 +156,7 @@ pub(super) fn start(
 /// Starts the server, and waits until it is a primary or a standby that accepts connections.
 pub(super) fn start_and_wait(settings: &Settings, on_exit: impl FnOnce() + Send + 'static) -> Result {
     let server = start(settings, &[], on_exit)?;
-    while postmaster(settings).and(socket_directory(settings)).is_none() {
+    while find_closed(settings).is_some() {
         if server.is_finished() {
             return Err(Error::NoStart(server.join().unwrap_or_default()));
         }
@@ -178,8 +165,8 @@ pub(super) fn start_and_wait(settings: &Settings, on_exit: impl FnOnce() + Send 
     Ok(())
 }
 
-/// Completes the crash recovery without clients. This appends to the log, so it is only for the former primary of the
-/// timeline, and for a log that is rewound afterwards.
+/// Completes the crash recovery without clients. This appends to the log, so it is only for one that is rewound
+/// afterwards.
 pub(super) fn recover(settings: &Settings) -> Result {
     let _ = fs::remove_file(settings.data.join(STANDBY_SIGNAL));
     // The checkpoint must not delete the segments that a rewind reads.
@@ -196,9 +183,14 @@ pub(super) fn postmaster(settings: &Settings) -> Option<Pid> {
     processes::works_in(settings, pid, &[fs::metadata(&settings.data).ok()?]).then_some(pid)
 }
 
-/// Returns `true` if the server shuts down. After SIGTERM, it refuses new clients until all others have left.
-pub(super) fn is_stopping(settings: &Settings) -> bool {
-    pid_file_line(settings, 7).is_some_and(|state| state == "stopping")
+/// Returns the state of a server that is certainly not open.
+pub(super) fn find_closed(settings: &Settings) -> Option<Server> {
+    match postmaster(settings).map(|_| pid_file_line(settings, 7).unwrap_or_default()).as_deref() {
+        None => Some(Server::Absent),
+        Some("ready") => None,
+        Some("stopping") => Some(Server::Stopping),
+        Some(_) => Some(Server::Closed),
+    }
 }
 
 /// Returns the directory of the server's socket, once it accepts connections.

@@ -1,6 +1,6 @@
 //! Parameters of an instance, and calls of PostgreSQL's programs as the owner of its data.
 
-use super::error::cannot;
+use super::cannot;
 use super::{AGENT, Error, Result, directory};
 use config::NodeId;
 use nix::unistd::{User, geteuid, initgroups, setresgid, setresuid};

@@ -1,4 +1,4 @@
--- The fields of `State` in query.rs.
+-- The fields of `State` in the package `postgresql`.
 SET log_statement = none;
 SELECT jsonb_build_object(
     'is_standby', pg_is_in_recovery(),

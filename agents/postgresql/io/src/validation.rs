@@ -1,6 +1,6 @@
 //! Checks settings and rules of the cluster file with PostgreSQL itself, in an empty database.
 
-use super::error::cannot;
+use super::cannot;
 use super::settings::{Settings, describe_refusal};
 use super::{Error, Result};
 use std::fs;

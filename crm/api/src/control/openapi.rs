@@ -18,7 +18,7 @@ file can use it. Requests with the method GET can also be sent with POST and a J
 const USUAL_RESPONSE: &str = "done";
 
 /// Requests with that response which do not change the state of the cluster, and have no dry run.
-const WITHOUT_DRY_RUN: [&str; 3] = ["apply-offline", "end-agent", "set-private-attribute"];
+const WITHOUT_DRY_RUN: [&str; 4] = ["apply-offline", "end-agent", "monitor-now", "set-private-attribute"];
 
 /// Returns `true` if a request has this name.
 pub(super) fn is_request(name: &str) -> bool {

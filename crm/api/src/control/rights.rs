@@ -127,6 +127,7 @@ impl ControlRequest {
             | ControlRequest::SetAttribute { .. }
             | ControlRequest::SetPrivateAttribute { .. }
             | ControlRequest::SetDampenedAttribute { .. }
+            | ControlRequest::MonitorNow { .. }
             | ControlRequest::EndAgent { .. } => Right::Agents,
             ControlRequest::SetSecret { .. }
             | ControlRequest::DeleteSecret { .. }

@@ -1,12 +1,15 @@
 //! Errors of the agent. Their texts are for operators, and follow words such as "does not replicate:".
 
 use config::NodeId;
-use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
+
+/// Result of an action or a step.
+pub type Result<T = ()> = std::result::Result<T, Error>;
 
 /// Reason why an action or a step has failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub(super) enum Error {
+#[expect(missing_docs, reason = "each variant has its text")]
+pub enum Error {
     #[error("cannot {action} {}: {cause}", path.display())]
     File { action: &'static str, path: PathBuf, cause: String },
     /// Message of one of PostgreSQL's programs.
@@ -62,14 +65,16 @@ pub(super) enum Error {
     DamagedControl,
     #[error("{} is neither empty nor a data directory; check `datadir`", .0.display())]
     NoDataDirectory(PathBuf),
-    #[error("pg_rewind was interrupted, and there is no primary to copy")]
-    InterruptedRewind,
+    #[error("a rewind or copy was interrupted, and there is no primary to copy")]
+    InterruptedRepair,
+    #[error("{} belongs to another data directory; move it away", .0.display())]
+    ForeignTablespace(PathBuf),
     #[error("it has another database than the last primary")]
     OtherDatabase,
     #[error("it was promoted outside of the cluster, which also prevents a failover")]
     PromotedByHand,
     #[error(
-        "it has writes that the primary has lost, as after a restore of its disk. To keep them, ban the database from \
+        "it has writes that the primary has lost, as after a restore of a disk. To keep them, ban the database from \
          the other nodes, and force a promotion here"
     )]
     PrimaryLostWrites,
@@ -123,7 +128,8 @@ pub(super) enum Error {
 
 impl Error {
     /// Returns the text, with the command for the log of the service if that has the cause.
-    pub(super) fn describe(&self, service: &str) -> String {
+    #[must_use]
+    pub fn describe(&self, service: &str) -> String {
         use Error::{Ended, NoStart, NoWal, NotConfigured, Recovering, StalledReplay};
         match self {
             Ended | NoStart(_) | NoWal | NotConfigured | Recovering | StalledReplay => {
@@ -134,12 +140,7 @@ impl Error {
     }
 
     /// Converts an error of the daemon, or of a connection to another process of the agent.
-    pub(super) fn of_cluster(error: impl ToString) -> Error {
+    pub fn of_cluster(error: impl ToString) -> Error {
         Error::Cluster(error.to_string())
     }
-}
-
-/// Returns a function that converts a failed access to a file.
-pub(super) fn cannot(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> Error {
-    move |error| Error::File { action, path: path.to_owned(), cause: error.to_string() }
 }

@@ -2,11 +2,15 @@
 
 use api::replication::ReportedRisk;
 use serde::Serialize;
+use std::collections::BTreeSet;
+
+/// Maximum number of names in a risk.
+const MAX_NAMES: usize = 6;
 
 /// Condition of an instance that costs data or service later. Lists of names are complete up to a limit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "kind")]
-pub(super) enum DatabaseRisk {
+pub enum DatabaseRisk {
     /// The archiver fails, or makes no progress.
     ArchiverFails,
     /// The archive may lack segments from after the last backup.
@@ -64,6 +68,11 @@ impl From<DatabaseRisk> for ReportedRisk {
     }
 }
 
+/// Returns the first names for a risk, if there are any.
+pub fn list_names<'n>(names: impl IntoIterator<Item = &'n String>) -> Option<Vec<String>> {
+    Some(Vec::from_iter(BTreeSet::from_iter(names).into_iter().take(MAX_NAMES).cloned())).filter(|it| !it.is_empty())
+}
+
 #[cfg(test)]
 mod tests {
     use super::DatabaseRisk::*;
@@ -85,7 +94,7 @@ mod tests {
             SlotsNotCopied { names: names() },
             SlotsLost { names: names() },
         ];
-        let row = config::BuiltIn::named(crate::AGENT).unwrap();
+        let row = config::BuiltIn::named("postgresql").unwrap();
         let reports = all.map(ReportedRisk::from);
         assert!(reports.iter().map(|it| &it.kind).eq(row.risks.iter().map(|it| it.kind)));
         for report in reports {

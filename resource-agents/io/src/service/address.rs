@@ -330,6 +330,10 @@ impl Addresses {
     async fn stop(&self, link: &Handle, ip: IpAddr) -> Result<Verdict, rtnetlink::Error> {
         lock(&self.watched).remove(&ip);
         let used = find_interface(ip);
+        // Clients connect again as soon as they are reset. Without raw packets, they only wait longer.
+        if let Some(Ok(Some(neighbours))) = used.as_ref().map(Neighbours::open) {
+            let _ = std::thread::Builder::new().spawn(move || neighbours.hand_over(ip));
+        }
         // A client that waits for a reply would not notice the move. The kernel sends an IPv4 reset only from its own
         // address. Without the local route, the address accepts no new connections meanwhile.
         if let (IpAddr::V4(address), Some(_)) = (ip, &used) {

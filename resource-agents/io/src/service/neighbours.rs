@@ -11,7 +11,9 @@ use pnet_packet::icmpv6::ndp::{
 };
 use pnet_packet::icmpv6::{Icmpv6Packet, Icmpv6Types, MutableIcmpv6Packet, checksum};
 use pnet_packet::ip::IpNextHeaderProtocols;
+use pnet_packet::ipv4::Ipv4Packet;
 use pnet_packet::ipv6::{Ipv6Packet, MutableIpv6Packet};
+use pnet_packet::tcp::{self, MutableTcpPacket, TcpFlags, TcpPacket};
 use resource_agents::{Interface, LinkLayer};
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -19,6 +21,12 @@ use std::time::{Duration, Instant};
 
 /// Time to wait for a neighbour that uses an address. In a local network, replies take less than a millisecond.
 const REPLY_TIMEOUT: Duration = Duration::from_millis(20);
+
+/// Time for which a host waits for the next holder of an address that it has given up.
+const HANDOVER_TIME: Duration = Duration::from_secs(3);
+
+/// Maximum number of connection requests that it keeps meanwhile.
+const MAX_REQUESTS: usize = 1000;
 
 /// Multicast address of all hosts on a link.
 const ALL_NODES: Ipv6Addr = Ipv6Addr::new(0xff02, 0, 0, 0, 0, 0, 0, 1);
@@ -97,6 +105,31 @@ impl Neighbours {
         self.find_holder(ip)?.map_or(Ok(()), |holder| self.announce_holder(holder, ip))
     }
 
+    /// Keeps the requests for new TCP connections to an address that this host gives up, and passes them to the next
+    /// host that announces it. Their clients would repeat them only after a second.
+    ///
+    /// # Errors
+    /// Fails if the network cannot be used.
+    pub(super) fn hand_over(mut self, ip: IpAddr) -> io::Result<()> {
+        let (mut until, mut kept, mut holder) = (Instant::now() + HANDOVER_TIME, Vec::new(), None);
+        while Instant::now() < until {
+            let frame = match self.receiver.next() {
+                Err(error) if matches!(error.kind(), io::ErrorKind::TimedOut | io::ErrorKind::Interrupted) => continue,
+                frame => frame?,
+            };
+            if let Some(next) = claiming_host(frame, ip).filter(|it| *it != self.mac && holder.is_none()) {
+                (holder, until) = (Some(next), Instant::now() + REPLY_TIMEOUT);
+            }
+            kept.extend(copy_request(frame, self.mac, ip).filter(|_| kept.len() < MAX_REQUESTS));
+            let Some(holder) = holder else { continue };
+            for mut frame in kept.drain(..) {
+                MutableEthernetPacket::new(&mut frame).expect(BUFFER_FITS).set_destination(holder);
+                self.send(frame)?;
+            }
+        }
+        Ok(())
+    }
+
     fn announce_holder(&mut self, holder: MacAddr, ip: IpAddr) -> io::Result<()> {
         match ip {
             IpAddr::V4(ip) => {
@@ -136,6 +169,34 @@ fn claiming_host(frame: &[u8], ip: IpAddr) -> Option<MacAddr> {
         }
     };
     announces.then(|| frame.get_source())
+}
+
+/// Returns a copy of a frame for this host, if it requests a TCP connection to `ip`. A virtual machine on the same host
+/// leaves the checksum to the hardware, so it is calculated again.
+fn copy_request(bytes: &[u8], mac: MacAddr, ip: IpAddr) -> Option<Vec<u8>> {
+    let frame = EthernetPacket::new(bytes).filter(|it| it.get_destination() == mac)?;
+    let is_request = |it: &TcpPacket| it.get_flags() & (TcpFlags::SYN | TcpFlags::ACK) == TcpFlags::SYN;
+    let (header, sum) = match (ip, frame.get_ethertype()) {
+        (IpAddr::V4(ip), EtherTypes::Ipv4) => {
+            let is_meant = |it: &Ipv4Packet| {
+                (it.get_destination(), it.get_next_level_protocol()) == (ip, IpNextHeaderProtocols::Tcp)
+            };
+            let packet = Ipv4Packet::new(frame.payload()).filter(is_meant)?;
+            let request = TcpPacket::new(packet.payload()).filter(is_request)?;
+            (usize::from(packet.get_header_length()) * 4, tcp::ipv4_checksum(&request, &packet.get_source(), &ip))
+        }
+        (IpAddr::V6(ip), EtherTypes::Ipv6) => {
+            let is_meant =
+                |it: &Ipv6Packet| (it.get_destination(), it.get_next_header()) == (ip, IpNextHeaderProtocols::Tcp);
+            let packet = Ipv6Packet::new(frame.payload()).filter(is_meant)?;
+            let request = TcpPacket::new(packet.payload()).filter(is_request)?;
+            (Ipv6Packet::minimum_packet_size(), tcp::ipv6_checksum(&request, &packet.get_source(), &ip))
+        }
+        _ => return None,
+    };
+    let mut copy = bytes.to_vec();
+    MutableTcpPacket::new(copy.get_mut(EthernetPacket::minimum_packet_size() + header..)?)?.set_checksum(sum);
+    Some(copy)
 }
 
 const BUFFER_FITS: &str = "the buffer has the size of the packet";

@@ -255,8 +255,7 @@ pub enum ControlRequest {
         /// Name of the resource; `None` for all. The name of a primitive includes all its instances.
         resource: Option<ResourceId>,
     },
-    /// Kills an agent that used a command which this cluster does not support, so that it does not continue without a
-    /// result. Its action fails. There is a response only if no such agent is running.
+    /// Kills an agent that used an unsupported command. Its action fails. There is a response only if none is running.
     EndAgent {
         /// Id of the agent's invocation: `PACELINE_INVOCATION` in its environment.
         invocation: String,
@@ -268,8 +267,7 @@ pub enum ControlRequest {
         /// Name of the service: `OCF_RESOURCE_INSTANCE` in the environment of the agent.
         service: ResourceId,
     },
-    /// Runs the agent of a resource on this node, for an operator who wants to see its output. The response comes when
-    /// the agent has exited.
+    /// Runs the agent of a resource on this node. The response has its output, and comes when it has exited.
     #[schemars(extend("post" = "called"))]
     RunAgent {
         /// Name of the resource.

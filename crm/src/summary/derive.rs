@@ -441,7 +441,8 @@ fn failures(
             let is_service =
                 matches!(definition, Some(config::AgentRef::Service(it)) if !matches!(it, config::Service::Address(_)));
             // The log of a service may be older than its failure, so the reason has its first error already.
-            if let Some(line) = first_error(&log).filter(|line| !is_service && !last.contains(&line.text)) {
+            let is_new = |text: &str| !last.contains(text.trim_start_matches("ocf-exit-reason:"));
+            if let Some(line) = first_error(&log).filter(|line| !is_service && is_new(&line.text)) {
                 last += &format!("; {FIRST_ERROR}{}", line.text);
             }
             let is_excluded =

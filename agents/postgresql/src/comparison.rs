@@ -75,9 +75,9 @@ pub enum Data {
 /// Reason why a log has every acknowledged write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Proof {
-    /// It contains the logs of all recorded standbys, or without a record those of all instances.
+    /// The log contains those of all recorded standbys, or without a record those of all instances.
     Standbys,
-    /// It contains the log of the recorded primary. That is wrong if the primary has an old disk.
+    /// The log contains that of the recorded primary. That is wrong if the primary has an old disk.
     Primary,
     /// An operator has forced the promotion.
     Operator,

@@ -69,13 +69,15 @@ pub enum Error {
     InterruptedRepair,
     #[error("{} belongs to another data directory; move it away", .0.display())]
     ForeignTablespace(PathBuf),
+    #[error("the tablespace {} is inside the data directory, which a copy replaces; move it out", .0.display())]
+    NestedTablespace(PathBuf),
     #[error("it has another database than the last primary")]
     OtherDatabase,
     #[error("it was promoted outside of the cluster, which also prevents a failover")]
     PromotedByHand,
     #[error(
-        "it has writes that the primary has lost, as after a restore of a disk. To keep them, ban the database from \
-         the other nodes, and force a promotion here"
+        "it has writes that the primary has lost, as after a restore of a disk. To keep them in place of all that \
+         the primary has written since, ban the database from the other nodes, and force a promotion here"
     )]
     PrimaryLostWrites,
     #[error("it was prepared for a restore, so no instance is promoted")]

@@ -89,7 +89,7 @@ pub enum Chore {
 /// Last state of a server that was shut down.
 #[derive(Debug, Default)]
 pub struct Remains {
-    /// Its slots just before.
+    /// Slots just before the shutdown.
     pub slots: Option<LocalSlots>,
     /// Start of its last checkpoint record.
     pub checkpoint: Lsn,

@@ -41,15 +41,15 @@ pub struct Observation {
 /// State of the main process of the server.
 #[derive(Debug)]
 pub enum Server {
-    /// It does not run: not yet, or no more.
+    /// The process does not run: not yet, or no more.
     Absent,
-    /// It has ended with this last message.
+    /// The process has ended with this last message.
     Ended(String),
-    /// It shuts down. After SIGTERM, it refuses new clients until all others have left.
+    /// The server shuts down. After SIGTERM, it refuses new clients until all others have left.
     Stopping,
-    /// It accepts no new client: it recovers, or hangs.
+    /// The server accepts no new client: it recovers, or hangs.
     Closed,
-    /// It has accepted connections, and this is the result of a query.
+    /// The server has accepted connections, and this is the result of a query.
     Open(Result<State>),
 }
 
@@ -84,7 +84,7 @@ pub struct State {
     pub has_low_limits: bool,
     /// Time of the last replayed commit.
     pub last_commit: Option<String>,
-    /// Its replication slots.
+    /// Replication slots of this server.
     pub slots: LocalSlots,
     /// State of the archiver, if this is a primary that archives its WAL.
     pub archiver: Option<ArchiverState>,

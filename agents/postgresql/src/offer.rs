@@ -29,11 +29,11 @@ pub fn primary_score(is_full: bool) -> u32 {
 /// so keeps its unlogged tables. After its failure, a standby takes over.
 #[derive(Clone, Copy, Debug)]
 pub enum Experience {
-    /// It has run next to a primary.
+    /// Standby that has run next to a primary.
     HasSeenPrimary = 0,
-    /// It is the last primary, and was stopped cleanly.
+    /// Last primary, which was stopped cleanly.
     WasPrimary = 1,
-    /// It has only just started.
+    /// Standby that has only just started.
     None = 2,
 }
 
@@ -42,7 +42,7 @@ pub enum Experience {
 pub struct Candidate {
     /// `true` if it can be promoted; `None` while that is about to become known.
     pub is_eligible: Option<bool>,
-    /// Its past.
+    /// Past of the instance.
     pub experience: Experience,
     /// End of the replayed WAL, and the number of bytes that wait for their replay; `None` if the server does not
     /// reply.

@@ -25,7 +25,7 @@ const LOSS_TIME: Duration = Duration::from_secs(3600);
 enum Commits {
     Wait,
     MayNotWait,
-    /// They wait after the checkpoint with this number. The server has named standbys since before its start.
+    /// Commits wait after the checkpoint with this number. The server has named standbys since before its start.
     WaitAfter(u64),
 }
 

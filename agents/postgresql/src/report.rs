@@ -62,7 +62,7 @@ pub struct OfPrimary {
     pub lags: Option<Lags>,
     /// State of the archive, as a list with at most one item.
     pub archive: Option<Vec<Archive>>,
-    /// Its replication slots.
+    /// Replication slots of its server.
     pub slots: Option<Slots>,
     /// Settings in its files.
     pub settings: Option<Digests>,

@@ -56,30 +56,36 @@ pub(super) fn find_other_content(settings: &Settings) -> Result<Option<Content>>
 
 pub(super) fn read_control(settings: &Settings) -> Result<Control> {
     let text = settings.run_on(&settings.data, "pg_controldata", &[""; 0])?;
+    let label = read(&settings.data.join("backup_label")).unwrap_or_default();
+    parse_control(&text, &label, settings.data.join(STANDBY_SIGNAL).exists())
+}
+
+/// Parses the output of `pg_controldata`. After a rewind or a copy, the server prefers the `label` to it.
+fn parse_control(text: &str, label: &str, has_standby_signal: bool) -> Result<Control> {
     let value = |name: &str| text.lines().find_map(|line| Some(line.strip_prefix(name)?.strip_prefix(':')?.trim()));
     let position =
         |timeline, lsn| Some(Position { timeline: value(timeline)?.parse().ok()?, lsn: Lsn::parse(value(lsn)?)? });
-    // After a rewind or a copy, the server prefers this file to the control file.
-    let label = read(&settings.data.join("backup_label")).unwrap_or_default();
     let start = label.strip_prefix("START WAL LOCATION: ").and_then(|it| it.split(' ').next());
     let read = || {
         let state = value("Database cluster state")?;
         let checkpoint = position("Latest checkpoint's TimeLineID", "Latest checkpoint location")?;
+        let minimum = position("Min recovery ending loc's timeline", "Minimum recovery ending location")?;
         let last_role = match state {
             // A new copy has the state of its source.
             _ if !label.is_empty() => LastRole::Standby,
             "in production" | "shutting down" | "in crash recovery" => LastRole::CrashedPrimary,
-            "shut down" if !settings.data.join(STANDBY_SIGNAL).exists() => LastRole::StoppedPrimary,
+            // A shutdown has interrupted the crash recovery. pg_rewind would not know the end of the log.
+            "shut down in recovery" if minimum.lsn == Lsn(0) => LastRole::CrashedPrimary,
+            "shut down" if !has_standby_signal => LastRole::StoppedPrimary,
             _ => LastRole::Standby,
         };
         Some(Control {
             system: value("Database system identifier")?.parse().ok()?,
-            is_clean: state.starts_with("shut down"),
+            is_clean: state.starts_with("shut down") && last_role != LastRole::CrashedPrimary,
             last_role,
             checkpoint: checkpoint.lsn,
             redo: Lsn::parse(start.or(value("Latest checkpoint's REDO location"))?)?,
-            applied: Position { lsn: Lsn(checkpoint.lsn.0 + 1), ..checkpoint }
-                .max(position("Min recovery ending loc's timeline", "Minimum recovery ending location")?),
+            applied: Position { lsn: Lsn(checkpoint.lsn.0 + 1), ..checkpoint }.max(minimum),
             limits: LIMITS.iter().filter_map(|(name, label)| Some((*name, value(label)?.parse().ok()?))).collect(),
             segment_size: value("Bytes per WAL segment")?.parse().ok()?,
         })
@@ -216,6 +222,21 @@ pub(super) fn prepare_standby(settings: &Settings) -> Result {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_shutdown_does_not_end_a_crash_recovery() {
+        let parse = |state: &str, minimum: &str| {
+            let text = format!(
+                "Database system identifier: 7\nDatabase cluster state: {state}\nLatest checkpoint location: 0/20\n\
+                 Latest checkpoint's REDO location: 0/10\nLatest checkpoint's TimeLineID: 1\nBytes per WAL segment: 16\n\
+                 Minimum recovery ending location: {minimum}\nMin recovery ending loc's timeline: 0"
+            );
+            parse_control(&text, "", false).map(|it| (it.last_role, it.is_clean)).unwrap()
+        };
+        assert_eq!(parse("shut down in recovery", "0/0"), (LastRole::CrashedPrimary, false));
+        assert_eq!(parse("shut down in recovery", "0/30"), (LastRole::Standby, true));
+        assert_eq!(parse("shut down", "0/0"), (LastRole::StoppedPrimary, true));
+    }
 
     #[test]
     fn links_fifos_and_huge_files_mislead_no_access() {

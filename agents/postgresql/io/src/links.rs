@@ -44,6 +44,9 @@ pub(super) fn plan_copy(settings: &Settings, (version, tablespaces): (u32, Links
     let mut options = Vec::from_iter(own.get(WAL).map(|it| format!("--waldir={}", it.join(DRAFT).display())));
     for (link, location) in tablespaces {
         let target = own.get(&link).unwrap_or(&location);
+        if target.starts_with(&settings.data) {
+            return Err(Error::NestedTablespace(target.clone()));
+        }
         let used = names_in(target).into_iter().find(|name| name.starts_with(&format!("PG_{version}_")));
         if let Some(name) = used.filter(|_| !own.values().any(|it| it == target)) {
             return Err(Error::ForeignTablespace(target.join(name)));

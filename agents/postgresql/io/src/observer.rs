@@ -1,7 +1,7 @@
 //! Reads what the state machine wants to know about the server and its files.
 
 use super::shell::Shell;
-use super::{Result, access, archive, directory, files, limits, query, server, wal};
+use super::{Result, access, archive, directory, files, limits, links, query, server, wal};
 use postgresql::{
     Content, Database, DatabaseRisk, Inspection, LastRole, Look, Observation, Position, Replicating, Server, State,
 };
@@ -78,6 +78,8 @@ impl Shell {
 
     fn inspect(&mut self, is_open: bool) -> Inspection {
         let mut risks = Vec::new();
+        // A tablespace can be new.
+        let _ = is_open.then(|| links::remember(&self.settings, [].into()));
         if is_open && self.files.inspect(&self.settings, &mut self.sessions).is_ok() {
             risks = self.files.risks(&self.settings, self.digests.as_ref());
             risks.extend(self.rules_failure.as_ref().map(|why| DatabaseRisk::InvalidFile { error: why.to_string() }));

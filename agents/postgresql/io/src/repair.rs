@@ -125,10 +125,11 @@ fn keep_discarded(settings: &Settings, fork: Lsn) -> Result {
     let (size, names) = (control.segment_size, names_in(&wal));
     let segments = names.iter().filter_map(|name| Some((name, Position::of_segment(name, size)?)));
     let history = directory::history(settings, control.applied);
-    // Later segments are only reserved space. A standby that has crashed does not know its end.
-    let is_written = |start: Position| start.lsn <= control.applied.lsn || !control.is_clean;
-    let discarded = segments
-        .filter(|(_, it)| it.lsn.0 + size > fork.0 && it.timeline >= history.timeline_at(fork) && is_written(*it));
+    let discarded = segments.filter(|(name, it)| {
+        it.lsn.0 + size > fork.0
+            && it.timeline >= history.timeline_at(fork)
+            && wal::has_begun(&wal.join(name), it.lsn.0)
+    });
     for (name, _) in discarded.take((MAX_DISCARDED_SIZE / size) as usize) {
         let copy = |from: fs::File| io::copy(&mut from.take(size), &mut directory::create(&kept.join(name))?);
         directory::open(&wal.join(name)).and_then(copy).map_err(cannot("write", &kept))?;
@@ -145,8 +146,8 @@ fn identity(data: &Path) -> Option<String> {
     Some(format!("{} {}\n", file.ino(), created.as_nanos()))
 }
 
-/// Lets `fill` create a complete data directory with these links, and only then replaces the old one. That is deleted if
-/// the agent has created it, and otherwise renamed.
+/// Lets `fill` create a complete data directory with these links, and only then replaces the old one. That is deleted
+/// if the agent has created it, and otherwise renamed.
 fn replace_data(settings: &Settings, links: &Links, fill: impl FnOnce(&Path) -> Result) -> Result {
     let (data, [new, old, created]) = (&settings.data, ["new", "old", "created"].map(|name| settings.work.join(name)));
     [&new, &old].into_iter().try_for_each(|it| delete(it))?;

@@ -17,7 +17,7 @@ pub(super) fn find_gap(settings: &Settings, control: &Control, history: &History
 }
 
 /// Returns `true` if a segment has begun. A recycled one still has its earlier offset in its header.
-fn has_begun(path: &Path, start: u64) -> bool {
+pub(super) fn has_begun(path: &Path, start: u64) -> bool {
     let mut offset = [0; 8];
     directory::open(path).and_then(|file| file.read_exact_at(&mut offset, 8)).is_ok() && offset == start.to_ne_bytes()
 }

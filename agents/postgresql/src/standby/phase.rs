@@ -327,3 +327,31 @@ fn check_system(it: &Context, system: u64) -> Result {
         _ => Ok(()),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::*;
+
+    /// Returns `true` if a stopped primary starts as a standby, when its record has reached this offset.
+    #[expect(clippy::disallowed_methods, reason = "any instant will do")]
+    fn starts_as_standby(reached: u64) -> bool {
+        let (now, node) = (std::time::Instant::now(), config::NodeId::new("alpha").unwrap());
+        let at = |lsn| Position { timeline: 1, lsn: Lsn(lsn) };
+        let record = Some(Record::first(7, node.clone(), at(reached)));
+        let options = Options { name: "db".into(), node, data: "data".into(), port: 1, continues_alone: false };
+        let mut instance = Instance::new(now, options, Handover::default());
+        instance.step(now, Input::Cluster(Some(Snapshot { record, ..Snapshot::default() })));
+        let (last_role, applied, end) = (LastRole::StoppedPrimary, History::parse("", at(9)), Some(at(9)));
+        let own = Database { system: 7, last_role, applied, end, gap: None, size: 0, has_archive: false };
+        let content = Some(Ok(Content::Database(own)));
+        let seen =
+            Observation { server: Server::Absent, end: None, content, primary: None, inspection: None, percent: None };
+        instance.step(now, Input::Observed(seen)).iter().any(|it| matches!(it, Output::Start { .. }))
+    }
+
+    /// The second time, it could be an old disk, which would write to a used part of the timeline.
+    #[test]
+    fn a_primary_continues_only_once_from_one_end() {
+        assert!(!starts_as_standby(8) && starts_as_standby(9));
+    }
+}

@@ -162,7 +162,8 @@ fn untimed_tests() -> Vec<Test> {
         ("postgresql: faults of hosts", Needs::Long(postgresql::FILES), || faults::of_hosts("")),
         ("postgresql: faults of instances", Needs::Long(postgresql::FILES), || faults::of_instances("")),
         ("postgresql: everyday use", Needs::Long(postgresql::FILES), || usage::everyday("")),
-        ("postgresql: an old disk", Needs::Long(postgresql::FILES), usage::old_disk),
+        ("postgresql: old disks", Needs::Long(postgresql::FILES), usage::old_disks),
+        ("postgresql: other disks", Needs::Long(postgresql::FILES), || usage::other_disks("")),
         ("postgresql: full disks", Needs::Long(postgresql::FILES), faults::full_disks),
         ("postgresql: a forced promotion", Needs::Long(postgresql::FILES), faults::forced),
         ("postgresql: two instances", Needs::Long(postgresql::FILES), faults::two_instances),
@@ -181,6 +182,9 @@ fn untimed_tests() -> Vec<Test> {
         }),
         ("postgresql: random faults", Needs::Long(postgresql::FILES_OF_TOOLS), || postgresql::random::run(&[])),
         ("postgresql 18: everyday use", Needs::Long(postgresql::FILES_18), || faults::with_version_18(usage::everyday)),
+        ("postgresql 18: other disks", Needs::Long(postgresql::FILES_18), || {
+            faults::with_version_18(usage::other_disks)
+        }),
         ("postgresql 18: impostors", Needs::Long(postgresql::FILES_18), || faults::with_version_18(tls::impostors)),
         ("postgresql 18: faults of hosts", Needs::Long(postgresql::FILES_18), || {
             faults::with_version_18(faults::of_hosts)

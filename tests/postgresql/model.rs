@@ -26,7 +26,7 @@ pub struct Settings {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Condition {
-    /// It has not reached a consistent state.
+    /// The server has not reached a consistent state.
     Recovering,
     Open,
     /// After SIGTERM, it waits for its sessions.
@@ -325,8 +325,13 @@ impl Servers {
         data.histories.extend(log.histories.range(data.last().timeline..).filter(|it| **it <= log.last().timeline));
         // It requests the rest of its record, in the next segment.
         let is_left = log.log.get(needed).is_some_and(|next| next.timeline != data.last().timeline);
-        let awaits_rest = data.has_part && is_left && log.last().index / PER_SEGMENT <= needed / PER_SEGMENT;
+        let awaits_rest = data.has_part && is_left;
         process.has_received |= awaits_rest;
+        if awaits_rest && log.last().index / PER_SEGMENT > needed / PER_SEGMENT {
+            // It crashes with the other WAL that it gets there.
+            (data.has_part, own.process) = (false, None);
+            return;
+        }
         if awaits_rest
             || !log.has(data.last())
             || needed < log.log.len() && !log.segments.contains(&(needed / PER_SEGMENT))
@@ -354,7 +359,7 @@ impl Servers {
 
     fn replay(&mut self, at: At) {
         let (count, is_flushed) = (self.rng.usize(..10), self.rng.u8(..) < 5);
-        let (process, data) = self.hosts[at].running().expect("it runs");
+        let Some((process, data)) = self.hosts[at].running() else { return };
         for _ in 0..count {
             let Some(&entry) =
                 data.log.get(process.replayed).filter(|it| data.segments.contains(&(it.index / PER_SEGMENT)))

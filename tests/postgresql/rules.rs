@@ -282,7 +282,9 @@ fn partial_record(lab: &mut dyn Lab) {
     lab.trim(B, replayed);
     lab.start(B, false);
     lab.soon(|lab| lab.has(B, write));
-    lab.advance(A);
+    (0..3).for_each(|_| drop(lab.switch_segment(A)));
+    lab.soon(|lab| !lab.runs(C));
+    lab.start(C, false);
     lab.write_to(A, &[C]);
 }
 

@@ -58,7 +58,7 @@ struct Node {
     until: Until,
 }
 
-/// What has happened in a history.
+/// Numbers of the events in a history.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Counts {
     pub writes: usize,

@@ -7,6 +7,7 @@ mod files;
 pub mod later_release;
 mod past_faults;
 mod planned;
+mod postgresql;
 mod replication;
 mod ring;
 
@@ -22,7 +23,7 @@ use std::time::Instant;
 pub struct MutantsOptions {
     /// Run only mutants whose names contain this text
     name: Option<String>,
-    /// Number of seeds within which each mutant must be detected [default: 400, or 1000 with --files]
+    /// Seeds within which each mutant must be detected [default: 400; --files: 1000; --postgresql: 2000]
     #[arg(long)]
     seeds: Option<u64>,
     /// Plant bugs for the simulation of random cluster files, instead of that of rings
@@ -40,6 +41,9 @@ pub struct MutantsOptions {
     /// Plant rare faults that the simulated world once found, for their tests
     #[arg(long, conflicts_with_all = ["files", "planned", "answers", "availability", "seeds", "replication"])]
     past_faults: bool,
+    /// Plant bugs for the simulation of the agent for PostgreSQL
+    #[arg(long, conflicts_with_all = ["files", "planned", "answers", "availability", "past_faults", "replication"])]
+    postgresql: bool,
     /// Switch off each rule of replication, for the model checker
     #[arg(long, conflicts_with_all = ["files", "planned", "answers", "availability", "seeds"])]
     replication: bool,
@@ -129,6 +133,14 @@ const PAST_FAULTS: Simulation = Simulation {
     ..ANSWERS
 };
 
+const POSTGRESQL: Simulation = Simulation {
+    mutants: postgresql::MUTANTS,
+    sources: "agents/postgresql/src",
+    arguments: &["--package", "paceline-postgresql-tests", "--test", "databases", "--"],
+    packages: &["--package=paceline-postgresql"],
+    seeds: 2_000,
+};
+
 /// Runs the mutants. Returns `true` if each of them was detected.
 pub fn run(options: &MutantsOptions) -> Result<bool> {
     if options.replication {
@@ -142,6 +154,8 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
         AVAILABILITY
     } else if options.past_faults {
         PAST_FAULTS
+    } else if options.postgresql {
+        POSTGRESQL
     } else if options.planned {
         PLANNED
     } else {
@@ -251,12 +265,15 @@ fn run_simulation(mut command: Command, seeds: u64) -> Result<Option<(String, St
 
 #[cfg(test)]
 mod tests {
-    use super::{ANSWERS, AVAILABILITY, FILES, PAST_FAULTS, PLANNED, RINGS, later_release, replication, root};
+    use super::{
+        ANSWERS, AVAILABILITY, FILES, PAST_FAULTS, PLANNED, POSTGRESQL, RINGS, later_release, replication, root,
+    };
 
     /// The runs that change this code are too long for CI.
     #[test]
     fn the_code_of_each_planted_bug_exists_once() {
-        let lists = [RINGS, FILES, PLANNED, ANSWERS, AVAILABILITY, PAST_FAULTS].map(|it| (it.sources, it.mutants));
+        let lists =
+            [RINGS, FILES, PLANNED, ANSWERS, AVAILABILITY, PAST_FAULTS, POSTGRESQL].map(|it| (it.sources, it.mutants));
         let mutants = lists.into_iter().chain([("", later_release::CHANGES)]).flat_map(|(sources, mutants)| {
             mutants.iter().map(move |mutant| (root().join(sources).join(mutant.file), mutant.from))
         });

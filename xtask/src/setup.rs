@@ -62,13 +62,12 @@ const NEEDED: [Package; 40] = [
 ];
 
 /// Packages for the nightly run.
-const NEEDED_AT_NIGHT: [Package; 27] = [
+const NEEDED_AT_NIGHT: [Package; 26] = [
     ("pgbackrest", "/usr/bin/pgbackrest", "backups of PostgreSQL"),
     ("pgbouncer", "/usr/sbin/pgbouncer", "a pooler for PostgreSQL"),
     ("keepalived", "/usr/sbin/keepalived", "the comparison with keepalived"),
-    ("python3-etcd", "/usr/lib/python3/dist-packages/etcd", "Patroni"),
     ("etcd-server", "/usr/bin/etcd", "Patroni"),
-    ("patroni", "/usr/bin/patroni", "Patroni"),
+    ("python3-pip", "/usr/lib/python3/dist-packages/pip", "Patroni"),
     ("python3-boto3", "/usr/lib/python3/dist-packages/boto3", "fencing in AWS"),
     ("rpm", "/usr/bin/rpmbuild", "the RPM"),
     ("gnupg", "/usr/bin/gpg", "the apt repository"),

@@ -36,6 +36,11 @@ pub struct SystemdHost {
 }
 
 impl SystemdHost {
+    /// Changes the size of the disk, which is 1 GB at first.
+    pub fn resize_disk(&self, size: &str) -> Result<(), String> {
+        run("mount", &["-o", &format!("remount,size={size}"), &self.directory.display().to_string()]).map(drop)
+    }
+
     /// Creates a host with its disk in `directory`. `network` is the network option of nspawn.
     pub fn new(directory: PathBuf, name: &str, network: &str) -> Result<SystemdHost, String> {
         let words = |e: std::io::Error| format!("{}: {e}", directory.display());

@@ -10,6 +10,7 @@ use crate::harness::hosts::{NODES, SERVICE};
 use crate::harness::programs::{self, KilledOnDrop, output};
 use crate::harness::systemd_host::SystemdHost;
 use std::cell::Cell;
+use std::collections::BTreeMap;
 use std::process::Stdio;
 use std::time::Duration;
 
@@ -18,11 +19,34 @@ const POOLER: &str = "127.0.0.1";
 
 const ROUNDS: usize = 3;
 
-/// Outages in milliseconds, after power cuts and in switchovers.
-type Outages = [Vec<u64>; 2];
+/// Directory of the newest Patroni, with its libraries.
+const PATRONI: &str = "/var/cache/paceline-e2e/patroni";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Event {
+    Kill,
+    Terminate,
+    PowerCut,
+    Switchover,
+}
+
+/// Events with their names, and the highest ratio of the medians that meets the goal.
+const EVENTS: [(Event, &str, f64); 4] = [
+    (Event::Kill, "SIGKILL", 0.25),
+    (Event::Terminate, "SIGTERM", 0.25),
+    (Event::PowerCut, "power cut", 0.05),
+    (Event::Switchover, "switchover", 0.25),
+];
+
+/// Time after which the sessions of a server are ended that waits for them after SIGTERM.
+const TERMINATION_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Outages in milliseconds.
+type Outages = BTreeMap<Event, Vec<u64>>;
 
 /// Prints a Markdown table. Fails if the median of the agent misses its goal.
 pub fn run() -> Result<(), String> {
+    programs::build_once(PATRONI.as_ref(), include_str!("install-patroni.sh"))?;
     let (disk, count) = (std::env::temp_dir().join(format!("paceline-e2e-disks-{}", std::process::id())), Cell::new(0));
     let add_disk = |host: &mut SystemdHost| {
         let directory = disk.join(count.replace(count.get() + 1).to_string());
@@ -37,14 +61,17 @@ pub fn run() -> Result<(), String> {
         Backups::start(db)?;
         let (_pooler, mut own) = (start_pooler(db)?, Outages::default());
         let load = start_load(db, db.settle()?)?;
-        db.writer = Writer::start(&db.hosts, POOLER)?;
-        for kind in [0, 1].repeat(ROUNDS) {
-            db.settle().map(|_| pause())?;
-            own[kind].push(if kind == 0 {
-                db.step("power cut", power_cut)?
-            } else {
-                db.step("switchover", switchover)?
-            });
+        for (event, name, _) in EVENTS.repeat(ROUNDS) {
+            start_writer(db, event).and_then(|()| db.settle()).map(|_| pause())?;
+            let outage = db.step(name, |db, primary| match event {
+                Event::Kill | Event::Terminate => {
+                    signal(db, primary, event).and_then(|()| db.settle())?;
+                    db.paceline("resource cleanup --wait").map(drop)
+                }
+                Event::PowerCut => power_cut(db, primary),
+                Event::Switchover => switchover(db, primary),
+            })?;
+            own.entry(event).or_default().push(outage);
         }
         drop(load);
         db.paceline("resource disable db --wait --force")?;
@@ -54,9 +81,7 @@ pub fn run() -> Result<(), String> {
         let peer = measure_patroni(db)?;
         println!("\n| write outage, ms | paceline | Patroni | ratio of the medians | goal |\n|---|---|---|---|---|");
         let mut result = Ok(());
-        for ((mut own, mut peer), (name, goal)) in
-            own.into_iter().zip(peer).zip([("power cut", 0.1), ("switchover", 0.5)])
-        {
+        for ((mut own, mut peer), (_, name, goal)) in own.into_values().zip(peer.into_values()).zip(EVENTS) {
             own.sort_unstable();
             peer.sort_unstable();
             let ratio = own[ROUNDS / 2] as f64 / peer[ROUNDS / 2] as f64;
@@ -106,9 +131,11 @@ fn measure_patroni(db: &mut Database) -> Result<Outages, String> {
     let roles = |db: &Database| {
         wait_for("Patroni's standbys", || {
             let primary = primary_with(&db.hosts, 2)?;
-            let list = db.shell(primary, "patronictl -c /etc/patroni/config.yml list -f tsv").ok()?;
-            let standby = list.lines().find(|line| line.contains("Sync Standby"))?.split('\t').nth(1)?;
-            Some((primary, standby.to_owned()))
+            let list =
+                db.shell(primary, &format!("{PATRONI}/run patronictl -c /etc/patroni/config.yml list -f tsv")).ok()?;
+            let standby = list.lines().find(|line| line.contains("Sync Standby"))?;
+            let standby = NODES.into_iter().find(|node| standby.contains(node))?;
+            Some((primary, standby))
         })
     };
     let backups = Backups::install(db, "patroni", "/var/lib/postgresql/patroni")?;
@@ -116,27 +143,44 @@ fn measure_patroni(db: &mut Database) -> Result<Outages, String> {
     let primary = roles(db)?.0;
     backups.run(db, primary, "stanza-create").and_then(|()| db.sql(primary, PREPARE))?;
     let _load = start_load(db, primary)?;
-    db.writer = Writer::start(&db.hosts, POOLER)?;
-    let mut outages = Outages::default();
-    for kind in [0, 1].repeat(ROUNDS) {
+    println!("{}", db.shell(primary, &format!("{PATRONI}/run patroni --version"))?);
+    let mut outages = Outages::new();
+    for (event, name, _) in EVENTS.repeat(ROUNDS) {
         let (primary, standby) = roles(db)?;
-        db.await_writes().map(|()| pause())?;
+        start_writer(db, event).map(|()| pause())?;
         let count = db.writer.count();
-        if kind == 0 {
-            db.hosts.cut_power(primary).and_then(|()| db.await_writes())?;
-        } else {
-            db.shell(
-                primary,
-                &format!(
-                    "patronictl -c /etc/patroni/config.yml switchover --master {primary} --candidate {standby} --force"
-                ),
-            )?;
-            db.await_writes()?;
+        match event {
+            Event::Kill | Event::Terminate => signal(db, primary, event)?,
+            Event::PowerCut => db.hosts.cut_power(primary)?,
+            Event::Switchover => {
+                let words = format!("switchover --leader {primary} --candidate {standby} --force");
+                db.shell(primary, &format!("{PATRONI}/run patronictl -c /etc/patroni/config.yml {words}"))?;
+            }
         }
-        outages[kind].push(db.writer.longest_pause(count));
-        if kind == 0 {
+        db.await_writes()?;
+        println!("{name}: outage {} ms", db.writer.longest_pause(count));
+        outages.entry(event).or_default().push(db.writer.longest_pause(count));
+        if event == Event::PowerCut {
             db.hosts.boot(primary).and_then(|()| start(db, primary))?;
         }
     }
     Ok(outages)
+}
+
+/// Starts the measuring client. After SIGTERM, a server still serves the sessions of a pooler, but no new client.
+fn start_writer(db: &mut Database, event: Event) -> Result<(), String> {
+    let new = format!("new:{SERVICE}");
+    db.writer = Writer::start(&db.hosts, if event == Event::Terminate { &new } else { POOLER })?;
+    db.await_writes()
+}
+
+/// Sends a signal to the main process of a server, and waits until that has ended.
+fn signal(db: &Database, node: &str, event: Event) -> Result<(), String> {
+    let (name, seconds) = (if event == Event::Kill { "KILL" } else { "TERM" }, TERMINATION_TIMEOUT.as_secs());
+    let wait = format!("timeout {seconds} tail -s 0.1 --pid $main -f /dev/null || {{ echo limit; kill -INT $main; }}");
+    let printed = db.shell(node, &format!("main=$(pgrep -o -x postgres); kill -{name} $main; {wait}"))?;
+    if printed.contains("limit") {
+        println!("the server still waited after {seconds} s, so the test has ended its sessions");
+    }
+    Ok(())
 }

@@ -240,6 +240,15 @@ impl Database {
         self.await_status(&format!("{node} offline")).map(drop)
     }
 
+    /// Cuts the power of a primary that has written more than its standbys, so that it needs a rewind.
+    pub fn lose_with_fork(&self, primary: &str) -> Result<(), String> {
+        others(primary).iter().try_for_each(|it| self.stall(it))?;
+        self.sql(primary, "SET synchronous_commit = local; INSERT INTO t VALUES (0)")?;
+        self.hosts.cut_power(primary)?;
+        others(primary).iter().try_for_each(|it| self.drop_packets(it, None))?;
+        self.lose(primary)
+    }
+
     /// Cuts the power of these hosts at the same time.
     pub fn cut_power(&self, nodes: &[&str]) -> Result<(), String> {
         nodes.iter().try_for_each(|node| self.hosts.freeze(node))?;

@@ -33,7 +33,7 @@ pub fn with_version_18(test: fn(&str) -> Result<(), String>) -> Result<(), Strin
 pub fn of_hosts(options: &str) -> Result<(), String> {
     Database::test(options, SERVICE, |db| {
         db.step("(a) power cut of the primary", |db, primary| {
-            power_cut(db, primary)?;
+            db.lose_with_fork(primary).and_then(|()| db.hosts.boot(primary))?;
             db.settle()?;
             let log = db.paceline(&format!("logs pg --node {primary} -n 999"))?;
             if !log.contains("running pg_rewind") {
@@ -116,7 +116,7 @@ pub fn of_instances(options: &str) -> Result<(), String> {
         })?;
         db.step("power cut during a rewind, in a directory of the operator", |db, primary| {
             db.shell(primary, &format!("rm {DATA}.paceline/created"))?;
-            db.lose(primary).and_then(|()| db.await_writes())?;
+            db.lose_with_fork(primary).and_then(|()| db.await_writes())?;
             db.interrupt_rewind(primary)?.then_some(()).ok_or("the rewind was not interrupted")?;
             db.lose(primary).and_then(|()| db.hosts.boot(primary))?;
             db.settle().and_then(|_| db.shell(primary, &format!("ls {DATA}.replaced-*/PG_VERSION"))).map(drop)

@@ -52,8 +52,9 @@ pub fn new_database() -> Result<(), String> {
 pub fn existing_database() -> Result<(), String> {
     let mut page = create_cluster()?;
     page.hosts.run("alpha", &["systemctl", "start", "postgresql@15-main"])?;
-    sql(&page.hosts, "alpha", "CREATE TABLE old AS SELECT 1")?;
+    sql(&page.hosts, "alpha", "CREATE TABLE old AS SELECT 1; CREATE UNLOGGED TABLE cache AS SELECT 7")?;
     run_sections(&mut page, "## Use an existing database", "\n## ")?;
+    (sql(&page.hosts, "alpha", "TABLE cache")? == "7").then_some(()).ok_or("the unlogged table is empty")?;
     let hosts = &page.hosts;
     let result = wait_for("the switchover", || {
         hosts.run("alpha", &["paceline", "resource", "move", "db", "beta", "--wait"]).ok()

@@ -11,17 +11,23 @@ ETCD_LISTEN_CLIENT_URLS=http://$ip:2379
 ETCD_ADVERTISE_CLIENT_URLS=http://$ip:2379
 ETCD_INITIAL_CLUSTER=alpha=http://10.77.0.1:2380,beta=http://10.77.0.2:2380,gamma=http://10.77.0.3:2380
 END
+mkdir -p /etc/patroni
 cat >/etc/patroni/address <<'END'
 #!/bin/sh
-if [ "$1" != on_stop ] && [ "$2" = master ]; then
+if [ "$1" != on_stop ] && [ "$2" = primary ]; then
     ip address replace 10.77.0.50/24 dev eth0 && arping -q -U -c 1 -I eth0 10.77.0.50
 else
     ip address del 10.77.0.50/24 dev eth0
 fi
 END
 chmod +x /etc/patroni/address
-mkdir -p /etc/systemd/system/patroni.service.d
-printf '[Service]\nAmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW\n' >/etc/systemd/system/patroni.service.d/address.conf
+cat >/etc/systemd/system/patroni.service <<END
+[Service]
+User=postgres
+ExecStart=/var/cache/paceline-e2e/patroni/run patroni /etc/patroni/config.yml
+KillMode=process
+AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW
+END
 systemctl daemon-reload
 cat >/etc/patroni/config.yml <<END
 scope: shop

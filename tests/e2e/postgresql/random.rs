@@ -9,9 +9,11 @@ use super::backup::Backups;
 use super::database::{Database, others, version_18, wait_for};
 use super::subscriber::Subscriber;
 use super::writer::EACH_HOST;
-use crate::harness::hosts::NODES;
+use crate::harness::hosts::{NODES, SERVICE};
+use crate::harness::programs::KilledOnDrop;
 use fastrand::Rng;
 use std::collections::{BTreeMap, BTreeSet};
+use std::process::Stdio;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -54,19 +56,49 @@ pub fn run(words: &[String]) -> Result<(), String> {
         }
     }
     println!("seed {seed}");
-    Database::test(&options, EACH_HOST, |db| {
-        let backups = Backups::start(db)?;
-        let subscriber = db.is_18.then(|| Subscriber::start(db)).transpose()?;
-        let (began, mut rng, mut counts) = (Instant::now(), Rng::with_seed(seed), BTreeMap::new());
-        while began.elapsed().as_secs() < seconds {
-            db.step(&format!("at {} s", began.elapsed().as_secs()), |db, primary| {
+    Database::test_on(
+        |host| host.resize_disk("3g"),
+        &options,
+        EACH_HOST,
+        |db| {
+            let backups = Backups::start(db)?;
+            let (_load, mut long_rounds) = (start_load(db)?, [0, 0]);
+            let subscriber = db.is_18.then(|| Subscriber::start(db)).transpose()?;
+            let (began, mut rng, mut counts) = (Instant::now(), Rng::with_seed(seed), BTreeMap::new());
+            while began.elapsed().as_secs() < seconds {
+                db.step(&format!("at {} s", began.elapsed().as_secs()), |db, primary| {
+                sleep(Duration::from_millis(rng.u64(..20_000)));
+                let is_long = "SELECT pg_current_wal_lsn() - redo_lsn > pg_size_bytes(current_setting('wal_keep_size')) \
+                               FROM pg_control_checkpoint()";
+                long_rounds[usize::from(db.sql(primary, is_long)? == "t")] += 1;
                 run_round(db, &backups, primary, &mut rng, &mut counts)
             })?;
-        }
-        println!("{counts:?}\n{} writes in {:.0?}, none lost", db.writer.count(), began.elapsed());
-        backups.check_restore(db).map(|()| println!("a restore of the first backup has all of them"))?;
-        subscriber.map_or(Ok(()), |it| it.check(db).map(|()| println!("so has the subscriber")))
-    })
+            }
+            println!("{counts:?}\n{} writes in {:.0?}, none lost", db.writer.count(), began.elapsed());
+            let [short, long] = long_rounds;
+            println!(
+                "before {long} of {} rounds, the WAL since the last checkpoint exceeded wal_keep_size",
+                short + long
+            );
+            backups.check_restore(db).map(|()| println!("a restore of the first backup has all of them"))?;
+            subscriber.map_or(Ok(()), |it| it.check(db).map(|()| println!("so has the subscriber")))
+        },
+    )
+}
+
+/// Starts a client that writes about 2 MB of WAL per second. A checkpoint then begins after three times as much as the
+/// servers keep, and ends after five times as much.
+fn start_load(db: &Database) -> Result<KilledOnDrop, String> {
+    db.apply("settings.wal_keep_size = \"32MB\"\nsettings.max_wal_size = \"192MB\"")?;
+    db.sql(db.settle()?, "CREATE TABLE load AS SELECT generate_series(1, 2000) n; GRANT ALL ON load TO app")?;
+    let text = "UPDATE load SET n = -n; SELECT pg_logical_emit_message(false, '', repeat('x', 2000000))";
+    let script = format!("while sleep 1; do timeout 5 psql -h {SERVICE} -U app postgres -c \"{text}\" || true; done");
+    db.client(&script)
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn()
+        .map(KilledOnDrop)
+        .map_err(|it| it.to_string())
 }
 
 fn run_round(
@@ -79,7 +111,6 @@ fn run_round(
     use Fault::{
         InterruptedRewind, KilledProcess, Lag, Partition, PowerCut, PowerCuts, PowerCutsWithLag, Reboot, Switchover,
     };
-    db.advance_log(primary, 1)?;
     if rng.bool() {
         println!("  the archiver of {primary} fails");
         backups.stall(db, primary)?;
@@ -124,7 +155,9 @@ fn run_round(
             Lag => db.stall(others(primary)[rng.usize(..2)])?,
             KilledProcess => has_happened = db.shell(node, &format!("pkill -KILL {process}")).is_ok(),
             Switchover => has_happened = db.paceline(&format!("resource move db {}", others(node)[0])).is_ok(),
-            InterruptedRewind => has_happened = db.lose(primary).and_then(|()| db.interrupt_rewind(primary))?,
+            InterruptedRewind => {
+                has_happened = db.lose_with_fork(primary).and_then(|()| db.interrupt_rewind(primary))?
+            }
             Reboot => db.reboot().and_then(|()| db.settle()).map(drop)?,
         }
         *counts.entry(fault).or_default() += u32::from(has_happened);

@@ -11,7 +11,7 @@ numbers = itertools.count(time.time_ns() // 1000)
 
 
 def run(address, writes):
-    connection = None
+    connection, reconnects, address = None, address.startswith("new:"), address.removeprefix("new:")
     while True:
         try:
             if not connection:
@@ -25,7 +25,8 @@ def run(address, writes):
                            else f"SELECT 0, {SERVER} WHERE NOT pg_is_in_recovery()")
             for number, server in cursor:
                 os.write(1, f"{number} {began} {time.time_ns() // 10**6} {server}\n".encode())
-            time.sleep(0.01 if writes else 0.05)
+            connection = None if reconnects else connection
+            time.sleep(0.01 if writes and not reconnects else 0.05)
         except psycopg2.errors.ReadOnlySqlTransaction:
             time.sleep(0.05)
         except (OSError, psycopg2.Error):

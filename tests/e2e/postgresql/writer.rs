@@ -1,7 +1,7 @@
 //! Client that records each acknowledged write, and each primary that it sees.
 
 use crate::harness::hosts::Hosts;
-use crate::harness::programs::KilledOnDrop;
+use crate::harness::programs::{KilledOnDrop, run};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
@@ -24,11 +24,11 @@ struct Replies {
 
 pub struct Writer {
     replies: Arc<Mutex<Replies>>,
-    _process: KilledOnDrop,
+    process: KilledOnDrop,
 }
 
 impl Writer {
-    /// Starts to write to each of these addresses.
+    /// Starts to write to each of these addresses. After `new:`, each write has its own connection.
     pub fn start(hosts: &Hosts, addresses: &str) -> Result<Writer, String> {
         let mut command = Command::new("ip");
         command.args([
@@ -43,7 +43,7 @@ impl Writer {
         ]);
         let mut child = command.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?;
         let lines = BufReader::new(child.stdout.take().ok_or("no output")?).lines().map_while(Result::ok);
-        let writer = Writer { replies: Arc::default(), _process: KilledOnDrop(child) };
+        let writer = Writer { replies: Arc::default(), process: KilledOnDrop(child) };
         let replies = Arc::clone(&writer.replies);
         std::thread::spawn(move || {
             for line in lines {
@@ -57,6 +57,11 @@ impl Writer {
             }
         });
         Ok(writer)
+    }
+
+    /// Stops or continues the client.
+    pub fn pause(&self, is_paused: bool) -> Result<(), String> {
+        run("kill", &[if is_paused { "-STOP" } else { "-CONT" }, &self.process.0.id().to_string()]).map(drop)
     }
 
     fn replies(&self) -> MutexGuard<'_, Replies> {

@@ -45,7 +45,7 @@ pub struct Data {
     pub applied: usize,
     pub last_role: LastRole,
     pub has_unlogged_rows: bool,
-    /// First segment that the directory has had since its last copy or rewind.
+    /// First segment that the directory could keep, after its last copy or rewind, and the creation of its slot.
     pub first_segment: usize,
 }
 
@@ -133,6 +133,7 @@ impl Data {
     /// Creates a slot that keeps the log from the start of the last checkpoint on.
     pub fn create_slot(&mut self, name: String) {
         self.slots.insert(name, self.redo / PER_SEGMENT);
+        self.first_segment = self.first_segment.max(self.redo / PER_SEGMENT);
     }
 
     /// Ends a checkpoint: deletes the segments that neither a replay, a slot, nor the archiver needs.

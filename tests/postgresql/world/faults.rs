@@ -80,6 +80,7 @@ impl World {
             StopAll => {
                 self.nodes.iter_mut().for_each(|it| it.until.in_standby = until);
                 self.run(SECOND)?;
+                self.all().for_each(|at| self.take_snapshot(at));
             }
             FailingArchiver => node.until.archiver_fails = until,
             BusyCheckpointer => process.into_iter().for_each(|it| it.is_checkpointer_busy = true),

@@ -34,7 +34,7 @@ pub(super) struct Laws {
     is_same_primary: bool,
     /// Length of each timeline that any server has written.
     written: BTreeMap<u32, usize>,
-    /// First segment that each promoted directory has ever had.
+    /// First segment that each promoted directory could keep.
     inherited_from: usize,
     /// Last time at which no standby at another site than the primary replicated.
     unspread: Tick,
@@ -158,7 +158,7 @@ impl World {
         })
     }
 
-    /// Checks that clients can write, and that all standbys replicate and say so.
+    /// Checks that clients can write, and that all standbys replicate and report it.
     pub(super) fn check_health(&self) -> Result<(), String> {
         let primary = self.primary().ok_or("there is no primary")?;
         self.laws.acknowledged.last().filter(|it| it.1 + 2 * SECOND > self.now).ok_or("no write is acknowledged")?;
@@ -176,15 +176,15 @@ impl World {
         waiting.map_or(Ok(()), |files| Err(format!("{files:?} wait for the archive")))
     }
 
-    /// Accepts a cluster that does not recover only if an instance keeps writes that the primary lacks, and says so.
+    /// Accepts a cluster that does not recover only if an instance keeps writes that the primary lacks, and reports it.
     pub(super) fn check_need_of_operator(&self, why: String) -> Result<(), Violation> {
         let problems = self.nodes.iter().filter_map(|it| it.attributes.as_ref()?.report.replication.problem.as_ref());
         let is_reported = problems.into_iter().any(|it| it.contains("has writes that the primary has lost"));
         check(self.counts.unnoticed_disks > 0 && is_reported, "recovery", || why)
     }
 
-    /// Checks the archive of a healthy cluster. A copy of the primary lacks the segments that this has not archived. If
-    /// that copy is promoted, the hole must be reported.
+    /// Checks the archive of a healthy cluster. A new standby lacks earlier segments that the primary has not archived.
+    /// If it is promoted, the hole must be reported.
     pub(super) fn check_archive(&mut self) -> Result<(), Violation> {
         (self.laws.is_calm, self.laws.lost_disk) = (true, None);
         let primary = self.primary().expect("the cluster is healthy");

@@ -1,5 +1,5 @@
-//! Model of the cluster manager: it starts and restarts the instances, fences lost hosts, and promotes the instance with
-//! the best score when no other can be the primary.
+//! Model of the cluster manager: it starts and restarts the instances, fences lost hosts, and promotes the instance
+//! with the best score when no other can be the primary.
 
 use super::shell::Agent;
 use super::{SECOND, World};

@@ -52,7 +52,7 @@ struct Node {
     agent: Option<Agent>,
     attributes: Option<Publication>,
     status: Status,
-    /// Time since which the others have not heard from it.
+    /// Time since which the others have received nothing from it.
     lost: Option<Tick>,
     is_on: bool,
     until: Until,

@@ -1,4 +1,4 @@
-//! What the shell finds out about the server and its files.
+//! State of the server and its files, as the shell reads it.
 
 use crate::{ArchiverState, DatabaseRisk, Digests, Endpoint, History, LocalSlots, Lsn, Position, PrimaryLog, Result};
 use serde::Deserialize;

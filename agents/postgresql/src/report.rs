@@ -1,4 +1,4 @@
-//! What the instances exchange through attributes of the cluster, and what each keeps in its own file.
+//! Reports that the instances exchange through attributes of the cluster, and the state that each keeps in a file.
 
 use crate::{Archive, Data, Nodes, Position, Record, Slots};
 use api::replication::{Lags, Replication};

@@ -1,4 +1,4 @@
-//! What must hold in each history.
+//! Laws that hold in each history.
 //!
 //! An old disk can be promoted while all other copies of the last writes are away. Nothing can show that in time. These
 //! writes must then stay on the other disks, and their instances must call for an operator.

@@ -1,4 +1,4 @@
-//! What the shell of an instance would find out about a server of the model.
+//! Observations of a server of the model, as the shell of an instance would make them.
 
 use super::World;
 use super::shell::{failure, host_of};

@@ -198,7 +198,7 @@ impl Shell {
         server::configure(&self.settings, &self.files.included(&self.settings), &self.replicating)
     }
 
-    /// Makes the configuration usable for programs, also if the operator's files have an error.
+    /// Writes a configuration that programs accept, even if the operator's files have an error.
     pub(super) fn prepare(&mut self) -> Result {
         self.files.check(&self.settings);
         self.configure(self.replicating.clone())

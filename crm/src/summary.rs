@@ -1,6 +1,7 @@
 //! Derives the [summary](api::summary) and the risks of the cluster from the CIB.
 
 mod derive;
+mod drbd;
 mod leftovers;
 mod misplaced;
 mod replication;

@@ -358,6 +358,7 @@ fn timed_tests() -> Vec<Test> {
         ("stacks: a virtual machine", Needs::Long(stacks::GUEST.files), || stacks::test(&stacks::GUEST)),
         ("stacks: NFS on LVM", Needs::Long(stacks::NFS.files), || stacks::test(&stacks::NFS)),
         ("stacks: PostgreSQL on DRBD", Needs::Long(stacks::DRBD.files), || stacks::test(&stacks::DRBD)),
+        ("stacks: PostgreSQL on DRBD, after a resync", Needs::Long(stacks::DRBD.files), stacks::late_loss_of_link),
         (
             "emulated machines: watchdogs, pauses, disks",
             Needs::Long(nodes::machines::FILES),

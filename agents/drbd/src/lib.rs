@@ -1,10 +1,13 @@
-//! `paceline drbd fence-peer` and `paceline drbd unfence-peer`: handlers that DRBD calls.
+//! `paceline drbd HANDLER`: the handlers `fence-peer`, `before-resync-source` and `unfence-peer`, which DRBD calls.
 //!
 //! A primary that lost a peer suspends writes and calls `fence-peer`, which records the peer's copy as outdated. The
 //! cluster then does not promote the peer, so DRBD can acknowledge writes that the peer does not have. After the
 //! resync, the primary calls `unfence-peer`.
 //!
 //! DRBD also calls `fence-peer` before a promotion without the peer. A node whose own copy is outdated is refused.
+//!
+//! The target of a resync regards itself as up to date before the source does. If the link fails in that moment, the
+//! source continues without calling `fence-peer`. So `before-resync-source` records the target too.
 
 use api::control::ControlRequest;
 use api::summary::{NodeCondition, Summary};
@@ -54,7 +57,8 @@ struct HandlerCall {
 pub fn run(name: &str) -> u8 {
     let call = HandlerCall::parse(|name| std::env::var(name).ok());
     let result = call.and_then(|call| match name {
-        "fence-peer" => fence_peer(&call).map(|status| status as u8),
+        "fence-peer" => retry(|| try_to_fence(&call)).map(|status| status as u8),
+        "before-resync-source" => retry(|| try_to_mark_target(&call)).map(|may_copy| u8::from(!may_copy)),
         "unfence-peer" => unfence_peer(&call).map(|()| 0),
         _ => Err(Failure::usage(format!("unknown DRBD handler {name:?}"))),
     });
@@ -72,7 +76,7 @@ fn log(text: &str) {
 
 impl HandlerCall {
     /// Parses the environment of a handler. DRBD 8 passes the names of the peers. DRBD 9 numbers the hosts, and passes
-    /// a bit mask of those that are up to date.
+    /// that of the peer, or a bit mask of those that are up to date.
     fn parse(variable: impl Fn(&str) -> Option<String>) -> Result<HandlerCall, Failure> {
         let missing = || Failure::usage("the environment of a DRBD handler is missing; DRBD calls this command itself");
         let resource = variable("DRBD_RESOURCE").ok_or_else(missing)?;
@@ -83,7 +87,9 @@ impl HandlerCall {
                 outdated.filter_map(|id| variable(&format!("DRBD_NODE_ID_{id}"))).collect::<Vec<_>>()
             }
             None => {
-                let names = variable("DRBD_PEERS").or_else(|| variable("DRBD_PEER")).unwrap_or_default();
+                let numbered = variable("DRBD_PEER_NODE_ID").and_then(|id| variable(&format!("DRBD_NODE_ID_{id}")));
+                let names =
+                    numbered.or_else(|| variable("DRBD_PEERS")).or_else(|| variable("DRBD_PEER")).unwrap_or_default();
                 names.split_whitespace().map(str::to_owned).collect()
             }
         };
@@ -98,13 +104,12 @@ impl HandlerCall {
     }
 }
 
-/// Records the copies of the peers as outdated. Waits while the cluster has no quorum, or does not know whether a peer
-/// is off: a peer that still runs may be about to fence this node and to continue without its writes.
-fn fence_peer(call: &HandlerCall) -> Result<HandlerStatus, Failure> {
+/// Repeats an attempt until it has a result, or the daemon has not replied for a long time.
+fn retry<T>(attempt: impl Fn() -> Result<Option<T>, Failure>) -> Result<T, Failure> {
     let mut last_reply = Instant::now();
     loop {
-        match try_to_fence(call) {
-            Ok(Some(status)) => return Ok(status),
+        match attempt() {
+            Ok(Some(result)) => return Ok(result),
             Ok(None) => last_reply = Instant::now(),
             Err(failure) if last_reply.elapsed() > DAEMON_TIMEOUT => return Err(failure),
             Err(_) => {}
@@ -113,6 +118,8 @@ fn fence_peer(call: &HandlerCall) -> Result<HandlerStatus, Failure> {
     }
 }
 
+/// Records the copies of the peers as outdated. Has no result while the cluster has no quorum, or does not know whether
+/// a peer is off: a peer that still runs may be about to fence this node and to continue without its writes.
 fn try_to_fence(call: &HandlerCall) -> Result<Option<HandlerStatus>, Failure> {
     let (mut client, _lock) = connect()?;
     let before = client.request_status()?;
@@ -120,18 +127,41 @@ fn try_to_fence(call: &HandlerCall) -> Result<Option<HandlerStatus>, Failure> {
     if outdated_nodes(&mut client, call)?.contains(&before.node) {
         return Ok(Some(HandlerStatus::OwnOutdated));
     }
-    // Each call writes a new value: the reply to an unchanged one does not show that a quorum has stored it.
-    let time = wall_ms();
-    for peer in &call.peers {
-        client.request_change(&ControlRequest::SetAttribute {
-            attribute: call.attribute(peer, Some(time.to_string())),
-        })?;
-    }
+    mark_peers(&mut client, call)?;
     // In a new view, the record can be stored without a peer that seemed to be online.
     let is_same_view = client.request_status()?.view == before.view;
     // The peer can have recorded the copy of this node at the same time. Then neither continues.
     let is_refused = outdated_nodes(&mut client, call)?.contains(&before.node);
     Ok(is_same_view.then_some(if is_refused { HandlerStatus::OwnOutdated } else { status }))
+}
+
+/// Records the target of a resync as outdated. The result is `false` if the copy of this node would overwrite a newer
+/// one. DRBD then disconnects.
+fn try_to_mark_target(call: &HandlerCall) -> Result<Option<bool>, Failure> {
+    let (mut client, _lock) = connect()?;
+    let summary = client.request_status()?;
+    if peer_status(&summary, &call.peers)?.is_none() {
+        return Ok(None);
+    }
+    // If two nodes have recorded each other, neither has continued.
+    let outdated = outdated_nodes(&mut client, call)?;
+    if outdated.contains(&summary.node) && !call.peers.is_subset(&outdated) {
+        let (disk, me) = (&call.resource, &summary.node);
+        log(&format!(
+            "the copy of {disk} on {me} is recorded as outdated, so DRBD may not overwrite the other one with it"
+        ));
+        return Ok(Some(false));
+    }
+    mark_peers(&mut client, call).map(|()| Some(true))
+}
+
+/// Returns when a quorum has stored that the copies of the peers are outdated.
+fn mark_peers(client: &mut Client, call: &HandlerCall) -> Result<(), Failure> {
+    // Each call writes a new value: the reply to an unchanged one does not show that a quorum has stored it.
+    let time = Some(wall_ms().to_string());
+    let mut requests =
+        call.peers.iter().map(|it| ControlRequest::SetAttribute { attribute: call.attribute(it, time.clone()) });
+    requests.try_for_each(|request| client.request_change(&request).map(drop))
 }
 
 /// Returns the status that DRBD gets for these peers; `None` if the cluster cannot know it yet.
@@ -221,6 +251,8 @@ mod tests {
             let new = [&[("DRBD_RESOURCE", "shop"), ("UP_TO_DATE_NODES", mask)], &hosts[..]].concat();
             assert_eq!(parse(&new).unwrap(), call(peers), "{mask}");
         }
+        let resync = [&[("DRBD_RESOURCE", "shop"), ("DRBD_PEER_NODE_ID", "2")], &hosts[..]].concat();
+        assert_eq!(parse(&resync).unwrap(), call(&["gamma"]));
         assert!(parse(&[]).is_err() && parse(&[old[0], ("UP_TO_DATE_NODES", "x")]).is_err());
     }
 

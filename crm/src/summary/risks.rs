@@ -71,20 +71,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     add_notification_risks(cib, &mut risks);
     add_image_risks(cib, &mut risks);
     risks.extend(super::replication::replication_risks(cib).chain(super::replication::reported_risks(cib)));
-    for (disk, node) in cib.durable.attributes.outdated_copies() {
-        let text = format!(
-            "the DRBD resource {disk} is outdated on {node}, so it cannot be promoted there. This ends when DRBD has copied \
-             the changes"
-        );
-        let topic = match ResourceId::new(disk) {
-            Ok(namesake) => Topic::Instance(namesake, node.clone()),
-            Err(_) => Topic::Label(format!("{disk} on {node}")),
-        };
-        risks.push(
-            Risk::new(ProblemKind::Resource, topic, text)
-                .with_remedy(format!("To see the progress, run on {node}"), format!("drbdadm status {disk}")),
-        );
-    }
+    risks.extend(super::drbd::copy_risks(cib));
     for (name, nodes) in suspects.iter().filter_map(|id| Some((id, duplicates(cib, id)?))) {
         let text = format!("{name} runs on {}, but may only run once", join_names(nodes));
         risks.push(Risk::new(ProblemKind::RunsTwice, name, text).with_remedy(

@@ -7,11 +7,13 @@ mod catalog;
 mod cluster;
 mod connections;
 mod manager;
+mod resync;
 mod scenario;
 mod shutdown;
 mod testbed;
 
 pub use catalog::{DRBD, GALERA, GUEST, HAPROXY, NFS, PAF, REDIS};
+pub use resync::late_loss_of_link;
 
 use super::{book, documents};
 use crate::harness::programs::{self, output};

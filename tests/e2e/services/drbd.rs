@@ -22,6 +22,8 @@ pub fn handlers() -> Result<(), String> {
         // Every user can hold this lock on a real host.
         let directory = std::fs::File::open(sandbox.node_file("alpha", "")).map_err(|error| error.to_string())?;
         directory.lock().map_err(|error| error.to_string())?;
+        call("alpha", "beta", "before-resync-source")?.expect_output(0, &[])?;
+        call("beta", "alpha", "before-resync-source")?.expect_output(1, &[])?;
         call("alpha", "beta", "fence-peer")?.expect_output(4, &[])?;
         sandbox.expect_status_text("beta", &["the DRBD resource shop is outdated on beta", "drbdadm status shop"])?;
         call("beta", "alpha", "fence-peer")?.expect_output(6, &[])?;

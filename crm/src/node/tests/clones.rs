@@ -316,6 +316,28 @@ fn an_outdated_copy_of_a_disk_is_not_promoted() {
     assert_eq!(promoted(&cluster), ["beta"]);
 }
 
+#[test]
+fn a_copy_without_a_disk_is_a_risk() {
+    for (params, score, is_risk) in [
+        ("drbd_resource = 'shop'", "10", true),
+        ("drbd_resource = 'shop'", "1000", false),
+        ("drbd_resource = 'shop', adjust_master_score = '0 7 10 100'", "7", true),
+        ("drbd_resource = 'shop', adjust_master_score = '0 7 10 100'", "10", false),
+        ("other = 'shop'", "10", false),
+    ] {
+        let mut cluster =
+            Cluster::started(THREE, &PROMOTABLE.replace("operations", &format!("params = {{ {params} }}\noperations")));
+        cluster.set_attribute("beta", "master-many", Some(score));
+        cluster.rest("alpha");
+        let risks = cluster.summary("gamma").risks;
+        assert_eq!(
+            risks.iter().any(|it| it.text.contains("shop has no complete copy on beta")),
+            is_risk,
+            "{params}: {score}"
+        );
+    }
+}
+
 /// PAF repairs a crashed standby only if the notification before its stop lists its start.
 #[test]
 fn a_crashed_standby_is_stopped_in_the_transition_that_starts_it() {

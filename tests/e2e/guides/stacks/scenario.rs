@@ -212,7 +212,7 @@ impl Scenario {
     }
 
     /// Waits for a reply to the client. Adds its outage and its lost writes to the outcome.
-    fn observe(&mut self, outcome: &mut Outcome) -> Result<(), String> {
+    pub fn observe(&mut self, outcome: &mut Outcome) -> Result<(), String> {
         let cluster = &self.cluster;
         outcome.time = outcome.time.max(self.client.longest_pause(cluster.stack.platform.timing().wait)?);
         let node = cluster.wait_for("one active node", || cluster.active_node())?;

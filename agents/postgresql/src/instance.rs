@@ -31,8 +31,8 @@ pub struct Instance {
     demotion: Option<RequestId>,
     /// State that a demoted primary shares until it has a successor.
     last_shared: OfPrimary,
-    /// Handover on the disk.
-    kept: Handover,
+    /// Handover on the disk, and the time of that write.
+    kept: (Handover, Instant),
     /// `true` if the present step tries a new connection.
     tries_client: bool,
     /// Times of the last inspection, of the last change, and of the next step.
@@ -65,7 +65,7 @@ impl Instance {
             waiting: Vec::new(),
             demotion: None,
             last_shared: OfPrimary::default(),
-            kept: handover,
+            kept: (handover, now),
             tries_client: false,
             inspected: now,
             changed: now,
@@ -94,6 +94,8 @@ impl Instance {
             (Input::Failed(chore, why), _) => drop(it.failed.insert(chore, (why, now))),
             (Input::Stored(result), Role::Primary(primary)) => {
                 if primary.on_stored(it, result) {
+                    // A promotion may wait only for this.
+                    self.publish();
                     self.hurry();
                 }
             }
@@ -170,6 +172,7 @@ impl Instance {
         (it.score, it.failure, it.report.promotion, it.report.data) = (None, None, None, None);
         it.set_state(ReplicationState::Starting, None);
         self.publish();
+        self.keep();
         self.it.outputs.extend(self.demotion.take().map(|id| Output::Reply(id, result)));
         self.hurry();
     }
@@ -217,7 +220,8 @@ impl Instance {
             Role::Standby(standby) | Role::Candidate(standby, _) => standby.look(it),
         };
         self.tries_client = it.since(it.accepted) > SERVER_TIMEOUT / 4;
-        let inspection = it.since(self.inspected) >= INTERVALS[1];
+        let inspection = it.since(self.inspected) >= INTERVALS[1] && !self.is_urgent();
+        let it = &mut self.it;
         it.outputs.push(Output::Observe(Look { new_client: self.tries_client, inspection, ..look }));
     }
 
@@ -254,6 +258,23 @@ impl Instance {
     fn rest(&mut self) {
         self.due = self.it.now + (self.it.since(self.changed) / 2).clamp(INTERVALS[0], INTERVALS[1]);
         self.publish();
+        if self.it.since(self.kept.1) >= INTERVALS[1] && !self.is_urgent() {
+            self.keep();
+        }
+    }
+
+    /// Returns `true` while clients wait for a promotion. Slow work that can wait does so.
+    fn is_urgent(&self) -> bool {
+        let is_promoted = matches!(self.role, Role::Primary(_)) && !self.waiting.is_empty();
+        is_promoted || self.it.report.promotion.is_some() || !self.it.report.seen.is_empty()
+    }
+
+    /// Stores the handover, if it has changed.
+    fn keep(&mut self) {
+        if self.kept.0 != self.it.handover {
+            self.kept = (self.it.handover.clone(), self.it.now);
+            self.it.outputs.push(Output::Keep(self.it.handover.clone()));
+        }
     }
 
     fn publish(&mut self) {
@@ -269,10 +290,6 @@ impl Instance {
             is_primary: primary.is_some(),
             failure: it.failure.as_ref().map(|why| why.describe(&it.options.name)),
         }));
-        if self.kept != it.handover {
-            self.kept.clone_from(&it.handover);
-            it.outputs.push(Output::Keep(it.handover.clone()));
-        }
     }
 
     fn reply(&mut self, is_published: bool) {
@@ -283,5 +300,10 @@ impl Instance {
         };
         let ended = self.waiting.extract_if(.., |(_, end)| is_published && is_ready || *end <= it.now);
         it.outputs.extend(ended.map(|(id, _)| Output::Reply(id, Ok(()))));
+        if let Role::Primary(primary) = &mut self.role
+            && self.waiting.is_empty()
+        {
+            primary.on_announced(it);
+        }
     }
 }

@@ -45,6 +45,8 @@ pub(crate) struct Primary {
     /// Last time at which the loss of its site would not have stopped the database.
     spread: Instant,
     lags: Lags,
+    /// `true` once the promotion has had its reply.
+    is_announced: bool,
     /// `true` once the handover of the instance has the state of this primary.
     has_taken_over: bool,
     archiving: Option<Archiving>,
@@ -67,6 +69,7 @@ impl Primary {
             replicated: it.now,
             spread: it.now,
             lags: Lags::new(),
+            is_announced: false,
             has_taken_over: false,
             archiving: None,
             lost_slots: (it.handover.slots.clone(), it.now),
@@ -93,6 +96,14 @@ impl Primary {
             it.cluster.record = Some(self.synchronous.record.clone());
         }
         !self.must_store
+    }
+
+    /// Writes a checkpoint after the reply to the promotion, which it would delay. pgBackRest refuses a backup until
+    /// the control file has the new timeline, and the server would take minutes.
+    pub(crate) fn on_announced(&mut self, it: &mut Context) {
+        if !std::mem::replace(&mut self.is_announced, true) {
+            it.request_checkpoint();
+        }
     }
 
     pub(crate) fn on_checkpointed(&mut self, number: u64, result: &Result) {

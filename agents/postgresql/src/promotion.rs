@@ -111,8 +111,6 @@ impl Promotion {
     pub(crate) fn finish(&mut self, it: &mut Context, start: History) -> Primary {
         let mut synchronous = self.plan.take().expect("it was stored");
         synchronous.record.timeline = start.end().timeline;
-        // pgBackRest refuses a backup until the control file has the new timeline. The server would take minutes.
-        it.request_checkpoint();
         Primary::new(it, synchronous, start)
     }
 }

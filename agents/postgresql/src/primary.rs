@@ -114,7 +114,11 @@ impl Primary {
 
     pub(crate) fn step(&mut self, it: &mut Context, server: Server) {
         let configured = it.take_result(Chore::Configuration);
-        let result = it.check_server(server, false).and_then(|state| {
+        let result = it.check_server(server, false).and_then(|mut state| {
+            if !self.has_taken_over {
+                let dropped = slots::take_dropped_copies(&mut state.slots, &it.handover.slots);
+                it.change_slots(dropped);
+            }
             // The WAL that the archive lacks is marked before its slot is dropped.
             self.prepare_handover(it, &state);
             self.choose_standbys(it, &state).and(configured).and(self.stored.clone()).map(|()| state)

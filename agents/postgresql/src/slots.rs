@@ -101,6 +101,14 @@ pub fn plan_primary(own: &LocalSlots, wanted: &[String]) -> Vec<(String, SlotCha
     unused.map(|(name, _)| (name.clone(), SlotChange::Drop)).chain(new).collect()
 }
 
+/// Removes the copies of slots that the `last` primary had dropped from those of its successor, and returns the changes
+/// for that. A standby that was away at the time keeps its copy, and only a primary can drop it.
+#[must_use]
+pub fn take_dropped_copies(own: &mut LocalSlots, last: &Slots) -> Vec<(String, SlotChange)> {
+    let dropped = own.extract_if(.., |name, it| it.is_synced && !it.is_active && !last.contains_key(name));
+    dropped.map(|(name, _)| (name, SlotChange::Drop)).collect()
+}
+
 /// Returns the next changes on a standby. `earlier` and `now` are the slots of the primary at the last call and at this
 /// one. `unarchived` is the first segment that the archive may lack. Slots that only this standby has ever had stay.
 #[must_use]
@@ -201,5 +209,13 @@ mod tests {
         assert_eq!(plan_primary(&own, &standby_slots(&own, &standbys)), [(ARCHIVE.to_owned(), SlotChange::Drop)]);
         own.insert("cdc".to_owned(), logical(true, false));
         assert_eq!(BTreeMap::from_iter(plan_primary(&own, &standby_slots(&own, &standbys))).len(), 4);
+    }
+
+    #[test]
+    fn a_promotion_does_not_revive_a_dropped_slot() {
+        let slot = |is_synced| LocalSlot { is_logical: true, is_synced, is_valid: true, ..LocalSlot::default() };
+        let mut own = [("kept", true), ("dropped", true), ("local", false)].map(|it| (it.0.into(), slot(it.1))).into();
+        let changes = take_dropped_copies(&mut own, &[("kept".into(), Slot::Failover)].into());
+        assert_eq!((changes, own.len()), (vec![("dropped".into(), SlotChange::Drop)], 2));
     }
 }

@@ -120,6 +120,8 @@ pub fn old_disks() -> Result<(), String> {
             db.paceline(&format!("node online {primary}"))?;
             db.await_status("has writes that the primary has lost")?;
             db.paceline(&format!("resource ban db {standby} --yes"))?;
+            // While a primary runs, the agent withdraws the permission.
+            db.await_status(&format!("it waits for the data on {standby}"))?;
             db.paceline(&format!("node attribute {primary} force-promotion:pg true"))?;
             db.await_status(&format!("{primary} (primary"))?;
             db.paceline("resource clear db --yes").and_then(|_| db.paceline("resource cleanup")).map(drop)

@@ -214,12 +214,13 @@ impl Instance {
         if it.cluster.is_forced && (it.cluster.primary().is_some() || matches!(self.role, Role::Primary(_))) {
             it.outputs.push(Output::EndForce);
         }
-        let look = match &mut self.role {
-            Role::Primary(primary) => primary.look(),
+        let (look, has_opened) = match &mut self.role {
+            Role::Primary(primary) => (primary.look(), true),
             _ if !is_current => return self.rest(),
-            Role::Standby(standby) | Role::Candidate(standby, _) => standby.look(it),
+            Role::Standby(standby) | Role::Candidate(standby, _) => (standby.look(it), standby.is_running()),
         };
-        self.tries_client = it.since(it.accepted) > SERVER_TIMEOUT / 4;
+        // A server that hangs just after it has opened must not seem to be still starting.
+        self.tries_client = has_opened && it.since(it.accepted) > SERVER_TIMEOUT / 4;
         let inspection = it.since(self.inspected) >= INTERVALS[1] && !self.is_urgent();
         let it = &mut self.it;
         it.outputs.push(Output::Observe(Look { new_client: self.tries_client, inspection, ..look }));

@@ -54,6 +54,10 @@ impl Standby {
         matches!(self.phase, Phase::Repairing(_))
     }
 
+    pub(crate) fn is_running(&self) -> bool {
+        matches!(self.phase, Phase::Running { .. })
+    }
+
     pub(crate) fn is_resting(&self) -> bool {
         matches!(self.phase, Phase::Resting { .. })
     }
@@ -93,7 +97,8 @@ impl Standby {
     pub(super) fn advance(&mut self, it: &mut Context, mut seen: Observation) -> Result {
         match (&self.phase, &seen.server) {
             (Phase::Starting { .. }, Server::Ended(why)) => self.pause(it, Error::NoStart(why.clone())),
-            (&Phase::Starting { has_raised_limits, .. }, Server::Open(_)) => {
+            // A server can open, and get SIGTERM, between two steps.
+            (&Phase::Starting { has_raised_limits, .. }, Server::Open(_) | Server::Stopping) => {
                 (self.source.since, it.accepted) = (it.now, it.now);
                 self.phase = Phase::Running { state: None, is_stuck: false, has_raised_limits };
             }

@@ -234,6 +234,12 @@ fn failing_archiver(lab: &mut dyn Lab) {
 
 fn inherited_segments(lab: &mut dyn Lab) {
     lab.replicate(&[B]);
+    // The last segment of a copy has no mark. The first checkpoint as a primary would offer it to the archive again.
+    lab.advance(A);
+    lab.write_to(A, &[B]);
+    lab.checkpoint(A);
+    lab.write_to(A, &[B]);
+    lab.checkpoint(B);
     let archived = lab.switch_segment(A);
     lab.soon(|lab| lab.is_archived(&archived));
     lab.set_archiver(A, false);

@@ -102,6 +102,12 @@ fn sql(text: &str) -> String {
 impl Drop for Real {
     fn drop(&mut self) {
         for at in 0..3 {
+            if std::thread::panicking() {
+                println!(
+                    "{}",
+                    self.read(at, "tail -n 25 $PGDATA.log; ls $PGDATA/pg_wal/archive_status").unwrap_or_default()
+                );
+            }
             let _ = self.read(at, "kill -CONT $main $(children .); pg_ctl stop -m immediate");
         }
         self.writes.iter_mut().chain(&mut self.sessions).for_each(|it| drop(it.wait()));

@@ -164,10 +164,10 @@ impl Data {
         }
     }
 
-    /// Returns the result of `pg_basebackup`.
+    /// Returns the result of `pg_basebackup`. Its last segment has no mark.
     pub fn copy(&self) -> Data {
         let copy = self.as_standby(self.redo, self.segments.range(self.redo / PER_SEGMENT..).copied().collect());
-        let marks = copy.segments.iter().map(|it| (copy.segment_name(*it), false)).collect();
+        let marks = copy.segments.iter().rev().skip(1).map(|it| (copy.segment_name(*it), false)).collect();
         Data { histories: self.histories.last().copied().into_iter().collect(), marks, ..copy }
     }
 

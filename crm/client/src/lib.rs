@@ -15,6 +15,7 @@ mod query;
 pub mod report;
 mod requests;
 pub mod sandbox;
+pub mod supervisor;
 
 pub use connection::declare_operator;
 pub use failure::{EXIT_CODES, Exit, Failure, expect_no_secrets, set_panic_hook};

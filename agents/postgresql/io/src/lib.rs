@@ -30,7 +30,6 @@ mod supervisor;
 mod validation;
 mod wal;
 
-use nix::sys::signal::{Signal, killpg};
 use postgresql::{Error, Result};
 use requests::{Reply, Request};
 use resource_agents::Outcome;
@@ -78,7 +77,8 @@ fn run_action(action: &str, settings: Settings) -> Reply {
         SUPERVISE => supervisor::run(settings).map(|()| (Outcome::Ok, None)),
         RELAY => relay::run(&settings).map(|()| (Outcome::Ok, None)),
         "start" => {
-            requests::spawn_supervisor(&settings).and_then(|()| requests::send(&settings, Request::Start, timeout))
+            let spawned = settings.supervisor.spawn(requests::own_command(SUPERVISE)).map_err(Error::of_cluster);
+            spawned.and_then(|()| requests::send(&settings, Request::Start, timeout))
         }
         "monitor" => {
             requests::send(&settings, Request::Monitor, timeout / 2).or_else(|why| state_without_reply(settings, why))
@@ -100,7 +100,7 @@ fn run_action(action: &str, settings: Settings) -> Reply {
 /// Returns the state of an instance whose supervisor does not reply. One that has crashed counts as stopped.
 fn state_without_reply(settings: Settings, why: Error) -> Result<Reply> {
     let why = why.to_string();
-    Ok(match (processes::find(&settings).is_empty(), kill_supervisor(&settings)) {
+    Ok(match (processes::find(&settings).is_empty(), settings.supervisor.kill()) {
         (true, false) => (Outcome::NotRunning, None),
         (false, _) if !settings.become_owner()?.data.join(server::STANDBY_SIGNAL).exists() => {
             (Outcome::FailedPromoted, Some(why))
@@ -109,14 +109,9 @@ fn state_without_reply(settings: Settings, why: Error) -> Result<Reply> {
     })
 }
 
-/// Kills the supervisor with its rewind or copy. Returns `false` if there is none.
-fn kill_supervisor(settings: &Settings) -> bool {
-    requests::supervisor_pid(settings).is_some_and(|pid| killpg(pid, Signal::SIGKILL).is_ok())
-}
-
 /// Ends all processes of the instance, in whatever state they are.
 fn stop(settings: &Settings, clean_timeout: Duration) -> Result<Reply> {
-    kill_supervisor(settings);
+    settings.supervisor.kill();
     processes::shut_down(settings, clean_timeout)?;
     // A failed stop would get the node fenced. Promotions do not rely on old reports.
     let _ = peers::Peers::new(settings).withdraw();

@@ -2,7 +2,7 @@
 
 use super::settings::Settings;
 use super::{Error, Result};
-use api::control::{ControlRequest, EventQuery};
+use api::control::ControlRequest;
 use api::replication::{FORCE_PROMOTION, REPLICATION};
 use api::summary::{NodeCondition, ResourceSummary, Summary};
 use api::{Attribute, AttributeTarget, Attributes};
@@ -11,7 +11,6 @@ use config::{Address, Config, NodeId};
 use postgresql::{Nodes, OfPrimary, Record, Report, Sites, Snapshot};
 use serde_json::json;
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 /// Prefix of promotion scores.
 const SCORE: &str = "master-";
@@ -70,20 +69,6 @@ fn parse<T: serde::de::DeserializeOwned>(attribute: Option<&String>) -> Option<T
 
 fn connect() -> std::result::Result<Client, Failure> {
     DaemonOptions::default().connect(&Output::new())
-}
-
-/// Calls `wake` after each event of the cluster.
-pub(super) fn follow_events(wake: impl Fn()) -> ! {
-    loop {
-        if let Ok(mut client) = connect()
-            && client.subscribe(EventQuery::default()).is_ok()
-        {
-            while client.next_event(Duration::from_secs(60)).is_ok() {
-                wake();
-            }
-        }
-        std::thread::sleep(Duration::from_millis(200));
-    }
 }
 
 impl Peers {

@@ -1,10 +1,11 @@
 //! Child of the supervisor that keeps the rights of the daemon. It runs only the [`Call`]s, for its own instance, and
 //! ends with the supervisor. Its input is a socket for these calls. Its output has a byte for each cluster event.
 
-use super::peers::{self, Peers};
-use super::requests::{own_command, read_line, write_line};
+use super::peers::Peers;
+use super::requests::own_command;
 use super::settings::Settings;
 use super::{Error, RELAY, Result};
+use client::supervisor::{follow_events, read_line, write_line};
 use postgresql::{OfPrimary, Record, Report};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -57,7 +58,7 @@ fn encode(result: Result<impl Serialize>) -> serde_json::Value {
 pub(super) fn run(settings: &Settings) -> Result {
     let stream = UnixStream::from(io::stdin().as_fd().try_clone_to_owned().map_err(Error::of_cluster)?);
     let mut peers = Peers::new(settings);
-    std::thread::spawn(|| peers::follow_events(|| drop(io::stdout().write_all(b"\n"))));
+    std::thread::spawn(|| follow_events(|| drop(io::stdout().write_all(b"\n"))));
     while let Ok(call) = read_line(&stream, None) {
         let reply = match call {
             Call::Read => encode(peers.read()),

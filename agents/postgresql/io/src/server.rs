@@ -7,7 +7,6 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use postgresql::{Endpoint, Replicating, Server, standby_names};
 use std::fs;
-use std::os::unix::net::UnixDatagram;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -42,10 +41,7 @@ const SENDER_TIMEOUT: &str = " options='-c wal_sender_timeout=5s'";
 
 /// Writes a line to the log of the host.
 pub(super) fn log(settings: &Settings, line: &str) {
-    let _ = UnixDatagram::unbound().and_then(|socket| {
-        socket.set_write_timeout(Some(Duration::from_millis(100)))?;
-        socket.send_to(format!("<30>{}: {line}", settings.name).as_bytes(), "/dev/log")
-    });
+    client::supervisor::log(&settings.name, line);
 }
 
 /// Returns the value of `primary_conninfo` for this instance to follow.

@@ -2,6 +2,7 @@
 
 use super::cannot;
 use super::{AGENT, Error, Result, directory};
+use client::supervisor::Supervisor;
 use config::NodeId;
 use nix::unistd::{User, geteuid, initgroups, setresgid, setresuid};
 use serde::{Deserialize, Serialize};
@@ -49,7 +50,7 @@ pub(super) struct Settings {
     /// [`REQUIRE_SCRAM`], or empty if libpq does not have it.
     pub(super) authentication: &'static str,
     /// Socket of the supervisor, next to that of the daemon.
-    pub(super) socket: PathBuf,
+    pub(super) supervisor: Supervisor,
     /// `true` if writes do not wait while there is no standby.
     pub(super) continues_alone: bool,
     /// Lines of `postgresql.conf` that need a restart.
@@ -85,12 +86,13 @@ impl Settings {
         let port = parameter("port").map_or(Some(5432), |text| text.parse().ok().filter(|port| *port > 0));
         let name = std::env::var("OCF_RESOURCE_INSTANCE").unwrap_or_default();
         let node = NodeId::new(&parameter("CRM_meta_on_node").unwrap_or_default()).map_err(|_| Error::NoCluster)?;
-        let sockets = PathBuf::from(std::env::var_os("PACELINE_SOCKET").unwrap_or_default()).with_file_name(AGENT);
+        let supervisor = Supervisor::new(AGENT, &name);
+        let sockets = supervisor.path().with_file_name("");
         let passwords = if geteuid().is_root() { Path::new("/run/paceline-postgresql") } else { &sockets };
         Ok(Settings {
             password_file: passwords.join(format!("{node}.{name}.pgpass")),
             authentication: "",
-            socket: sockets.join(&name),
+            supervisor,
             name,
             node,
             config: path_parameter("confdir")?.unwrap_or_else(|| data.clone()),

@@ -4,9 +4,10 @@ use super::files::{self, Files};
 use super::query::{self, Sessions};
 use super::relay::{Call, Relay};
 use super::repair::{self, Percent};
-use super::requests::{Caller, Reply, Request};
+use super::requests::{Reply, Request, to_reply};
 use super::settings::Settings;
 use super::{Error, Result, access, archive, directory, limits, links, processes, server};
+use client::supervisor::Caller;
 use postgresql::{
     Chore, Digests, Handover, History, Input, Output, Position, Publication, Remains, Replicating, RequestId, Snapshot,
 };
@@ -96,7 +97,7 @@ impl Shell {
                 postgresql::Request::Demote
             }
             Request::Stop(timeout) => {
-                caller.finish(processes::shut_down(&self.settings, timeout));
+                caller.reply(&to_reply(processes::shut_down(&self.settings, timeout)));
                 // This also ends a repair.
                 let _ = nix::sys::signal::killpg(nix::unistd::getpid(), nix::sys::signal::Signal::SIGKILL);
                 return None;
@@ -152,7 +153,7 @@ impl Shell {
                 &self.settings.work.join(HANDOVER),
                 &serde_json::json!(handover).to_string(),
             )),
-            Output::Reply(id, result) => self.callers.remove(&id)?.finish(result),
+            Output::Reply(id, result) => self.callers.remove(&id)?.reply(&to_reply(result)),
             Output::Log(line) => server::log(&self.settings, &line),
         }
         None

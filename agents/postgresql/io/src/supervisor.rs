@@ -3,10 +3,11 @@
 
 use super::peers::Peers;
 use super::relay::Relay;
-use super::requests::{self, Caller, Request};
+use super::requests::Request;
 use super::settings::Settings;
 use super::shell::{Event, Shell};
 use super::{Error, Result, access, cannot, processes};
+use client::supervisor::{Caller, end_start};
 use postgresql::{Input, Instance, Options};
 use std::collections::VecDeque;
 use std::os::unix::fs::DirBuilderExt;
@@ -22,7 +23,8 @@ pub(super) fn run(settings: Settings) -> Result {
     Peers::new(&settings).check_member()?;
     // An operator may have started the server since the probe.
     processes::shut_down(&settings, settings.timeout / 2)?;
-    let (listener, (events, queue)) = (requests::listen(&settings)?, mpsc::channel());
+    let listener = settings.supervisor.listen().map_err(cannot("create", settings.supervisor.path()))?;
+    let (events, queue) = mpsc::channel();
     access::write_password(&settings)?;
     let wakes = events.clone();
     let relay = Relay::start(move || drop(wakes.send(Event::Wake))).map_err(Error::of_cluster)?;
@@ -30,8 +32,7 @@ pub(super) fn run(settings: Settings) -> Result {
     settings.check().map(|()| settings.detect_authentication())?;
     let Settings { name, node, data, port, continues_alone, work, .. } = settings.clone();
     std::fs::DirBuilder::new().recursive(true).mode(0o700).create(&work).map_err(cannot("create", &work))?;
-    // The start waits until this pipe is closed.
-    nix::unistd::dup2_stderr(std::io::stdout()).map_err(Error::of_cluster)?;
+    end_start().map_err(Error::of_cluster)?;
     let mut shell = Shell::new(settings, relay, events.clone());
     let options = Options { name, node, data, port, continues_alone };
     let (mut instance, health) =

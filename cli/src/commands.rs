@@ -54,6 +54,7 @@ mod status;
 mod tag;
 mod ticket;
 mod validate;
+mod volume;
 mod wait;
 
 use ::api::control::ControlRequest;
@@ -163,6 +164,9 @@ enum Command {
     /// Show scheduled jobs and their last runs, or run one now
     #[command(subcommand)]
     Job(job::JobCommand),
+    /// Show, move, fill or delete replicated volumes
+    #[command(subcommand)]
+    Volume(volume::VolumeCommand),
     /// Store passwords and keys in the cluster, encrypted
     #[command(subcommand)]
     Secret(secret::SecretCommand),
@@ -293,6 +297,7 @@ pub(crate) fn run(line: CommandLine, output: &Output) -> Result<u8, Failure> {
         Command::Property(command) => property::run(command, &context),
         Command::Alert(command) => alert::run(command, &context),
         Command::Job(command) => job::run(command, &context),
+        Command::Volume(command) => volume::run(command, &context),
         Command::Secret(command) => secret::run(command, &context),
         Command::Tag(command) => tag::run(command, &context),
         Command::Ticket(command) => ticket::run(command, &context),

@@ -20,7 +20,8 @@ use std::process::ExitCode;
 type Agent = fn(&str) -> u8;
 
 /// Agent of each [built-in kind](config::BUILT_IN) of service.
-const BUILT_IN_AGENTS: &[(&str, Agent)] = &[(postgresql_io::AGENT, postgresql_io::run)];
+const BUILT_IN_AGENTS: &[(&str, Agent)] =
+    &[(postgresql_io::AGENT, postgresql_io::run), (volume_io::AGENT, volume_io::run)];
 
 fn main() -> ExitCode {
     client::set_panic_hook();
@@ -53,6 +54,11 @@ fn main() -> ExitCode {
     {
         return ExitCode::from(drbd::run(&name.to_string_lossy()));
     }
+    if let [command, name] = &words[..]
+        && command == resource_agents::ocf::PURGE_COMMAND
+    {
+        return ExitCode::from(volume_io::purge(&name.to_string_lossy()));
+    }
     if words.len() == 1 && words[0] == config::WEBHOOK_COMMAND {
         return ExitCode::from(webhook::run());
     }
@@ -67,9 +73,12 @@ fn main() -> ExitCode {
     }
     client::declare_operator();
     let output = client::Output::new();
-    let result = match words == [units::RELEASE_COMMAND] {
-        true => units::release_units(&output).map(|()| 0),
-        false => commands::CommandLine::read().and_then(|line| commands::run(line, &output)),
+    let result = match Vec::from_iter(words.iter().map(|it| it.to_str().unwrap_or_default()))[..] {
+        [units::RELEASE_COMMAND] => units::release_units(&output).map(|()| 0),
+        [resource_agents::ocf::SNAPSHOT_COMMAND, volume, program, ref rest @ ..] => {
+            volume_io::run_with_snapshot(volume, std::process::Command::new(program).args(rest))
+        }
+        _ => commands::CommandLine::read().and_then(|line| commands::run(line, &output)),
     };
     match result {
         Ok(status) => ExitCode::from(status),

@@ -155,6 +155,9 @@ pub struct Container {
     /// Names of the container in that network: `aliases`, and the name of the resource.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub aliases: Vec<String>,
+    /// Directories of the replicated volumes that `mounts` uses. A start creates missing sources in them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub volumes: Vec<String>,
     /// `engine-options`: further options of `podman run` or `docker run`.
     pub options: Vec<String>,
     /// `address`: address on which the ports are published. It moves with the container.

@@ -4,6 +4,7 @@
 mod postgresql;
 #[cfg(test)]
 mod toy;
+mod volume;
 
 use crate::agent::AgentRef;
 use crate::option::Opt;
@@ -16,6 +17,7 @@ pub const OWN_PROVIDER: &str = "paceline";
 /// All built-in kinds of service.
 pub static BUILT_IN: &[BuiltIn] = &[
     postgresql::ROW,
+    volume::ROW,
     #[cfg(test)]
     toy::ROW,
 ];
@@ -53,6 +55,16 @@ pub enum Shape {
     /// One primary, whose writes a standby confirms. With fewer than three instances, the file must set
     /// [`WITHOUT_STANDBY`].
     OnePrimary,
+    /// An instance on each member. Two of them have a copy, and the promoted one mounts it. `[volumes.NAME]` defines
+    /// it.
+    Volume,
+}
+
+impl Shape {
+    /// Returns `true` if a resource of this shape can have `replicas`.
+    pub(crate) fn has_replicas(self) -> bool {
+        matches!(self, Shape::Replicas | Shape::OnePrimary)
+    }
 }
 
 /// Parameter that decides whether the writes of a primary without a standby `wait` or `continue`.

@@ -20,6 +20,9 @@ pub struct Job {
     pub schedule: Schedule,
     /// Resource, group or clone that must run on the node of the command.
     pub with: ResourceId,
+    /// `true` if the command sees a snapshot of the volume that `with` names.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub snapshot: bool,
     /// User that runs the command; `None` for the user of the daemon.
     pub user: Option<String>,
     /// Environment variables of the command.

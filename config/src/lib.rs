@@ -61,6 +61,7 @@ mod secret_source;
 mod service_spec;
 pub mod stored;
 mod stored_secret;
+mod volume;
 mod write;
 pub mod written;
 
@@ -121,4 +122,5 @@ pub use service_spec::ServiceSpec;
 pub use stored_secret::{
     MAX_SECRET, SecretUser, SecretValue, SecretValues, is_secret_file, secrets_in_sets, secrets_named,
 };
+pub use volume::{MAX_VOLUMES, Volume, format_size, parse_size};
 pub use write::{DaemonSettings, FencingSettings, RemoteNodeSettings, WrittenFile, write};

@@ -9,6 +9,7 @@ mod fencing;
 mod resource;
 mod table;
 mod value;
+mod volume;
 
 use crate::score::Score;
 use std::time::Duration;
@@ -23,6 +24,7 @@ pub(crate) use table::{
     ALERT, ARBITER, CLUSTER, DEFAULTS, DEFAULTS_OPERATION, DEFAULTS_RESOURCE, FENCING, FILE, JOB, NODE, PROPERTIES,
     QUORUM, SECTIONS,
 };
+pub(crate) use volume::VOLUME;
 
 /// Kind of object that a name refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -29,6 +29,7 @@ mod syntax;
 #[cfg(test)]
 mod tests;
 mod value;
+mod volume;
 mod written;
 
 use crate::check;
@@ -87,6 +88,7 @@ fn parse_and_check(text: &str, is_stored: bool) -> ParsedFile {
     let mended = errors.first().map(|_| syntax::remove_invalid(text, &mut report));
     let mut root = mended.as_ref().map_or(root, |it| DeTable::parse_recoverable(it).0);
     password::report_written(root.get_ref(), &mut report);
+    volume::expand(root.get_mut(), &mut report);
     built_in::expand(root.get_mut(), &mut report);
     let draft = ConfigDraft::read(root.get_ref(), &mut report);
     password::report_references(&[], root.get_ref(), &draft.config, &mut report);

@@ -4,7 +4,7 @@ use api::JobEnd;
 use cib::MAX_JOB_OUTPUT;
 use config::{Job, NodeId, mask_line, secrets_in_line};
 use resource_agents::{
-    CallOutput, Exit, Invocation, InvocationResult, LeftoverPolicy, describe_output, redact, redact_values,
+    CallOutput, Exit, Invocation, InvocationResult, LeftoverPolicy, describe_output, ocf, redact, redact_values,
 };
 use std::time::Duration;
 
@@ -77,5 +77,6 @@ pub(crate) fn job_invocation(job: &Job, node: &NodeId) -> Invocation {
     let env = [("PACELINE_JOB", job.name.as_str()), ("PACELINE_NODE", node.as_str())];
     let env = job.env.clone().into_iter().chain(env.map(|(name, value)| (name.to_owned(), value.to_owned()))).collect();
     let (user, lasting) = (job.user.clone(), LeftoverPolicy::KilledWithIt);
-    Invocation { env, user, lasting, ..Invocation::shell(&job.run, job.timeout) }
+    let wrapper = [ocf::SNAPSHOT_COMMAND, job.with.as_str()].into_iter().filter(|_| job.snapshot).map(str::to_owned);
+    Invocation { env, user, lasting, wrapper: wrapper.collect(), ..Invocation::shell(&job.run, job.timeout) }
 }

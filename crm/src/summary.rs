@@ -10,6 +10,7 @@ mod risks;
 mod rows;
 mod source;
 mod suspects;
+mod volume;
 mod wanted;
 
 pub(crate) use derive::{SummaryContext, cluster_activity, end_maintenance, is_disabled, is_managed, manage_command};

@@ -489,6 +489,7 @@ impl EventLoop {
     fn check_ring(&mut self) {
         self.host_checks.apply_config(&self.node.cib().config);
         self.host_checks.update_pulls(self.node.cib());
+        self.host_checks.purges.update(&self.node.cib().durable.attributes);
         if Instant::now() < self.next_check {
             return;
         }

@@ -5,7 +5,7 @@ use crate::access::SocketPermissions;
 use crate::audit::AuditStore;
 use crate::before_joining::Clients;
 use crate::control::{self, ClientEvent, ClientReply};
-use crate::installed_program::is_in_sandbox;
+use crate::installed_program::{SANDBOX_VARIABLE, is_in_sandbox};
 use crate::local::LocalConfig;
 use crate::manager::ServiceManager;
 use crate::secrets::{HostKey, ProvidedSecrets};
@@ -247,6 +247,8 @@ fn agents_environment(local: &LocalConfig) -> BTreeMap<String, String> {
             Err(error) => tracing::warn!("cannot create {} for the state of OCF agents: {error}", own.display()),
         }
     }
+    // The agent of volumes then only imitates them.
+    environment.extend(is_in_sandbox().then(|| (SANDBOX_VARIABLE.to_owned(), local.node.to_string())));
     // A login session of `su` or `runuser -` would take a server out of the control group of its resource. For this
     // class, pam_systemd opens none: from systemd 258 on purpose, and before that because logind does not know it.
     environment.insert("XDG_SESSION_CLASS".to_owned(), "none".to_owned());

@@ -12,6 +12,7 @@ use crate::installed_program::is_in_sandbox;
 use crate::local::LocalConfig;
 use crate::parameter_checks::check_parameters;
 use crate::power;
+use crate::purges::Purges;
 use anyhow::{Context, Result};
 use api::HostReport;
 use api::image::image_names;
@@ -64,6 +65,7 @@ const PULL_DELAY: Duration = Duration::from_secs(1);
 pub struct HostChecks {
     requests: Sender<Arc<Config>>,
     pub images: ImageChecks,
+    pub purges: Purges,
     node: NodeId,
     pulls_updated: Instant,
     /// Cluster file whose images are checked.
@@ -91,6 +93,10 @@ impl HostChecks {
         Ok(HostChecks {
             requests: sender,
             images,
+            purges: Purges::new(
+                local.node.clone(),
+                RunnerOptions { env: agent_env.clone(), ..RunnerOptions::default() },
+            ),
             node: local.node.clone(),
             pulls_updated: Instant::now(),
             config: None,

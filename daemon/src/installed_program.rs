@@ -10,7 +10,7 @@ use tokio::process::Command;
 const CHECK_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Variable of the process that starts the daemon of a sandbox again, as a service manager does.
-const SANDBOX_VARIABLE: &str = "PACELINE_SANDBOX_MACHINE";
+pub const SANDBOX_VARIABLE: &str = "PACELINE_SANDBOX_MACHINE";
 
 /// Returns `true` if a sandbox has started this daemon. Its nodes share the host, which must not reboot.
 pub fn is_in_sandbox() -> bool {

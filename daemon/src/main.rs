@@ -41,6 +41,7 @@ mod moved_passwords;
 mod parameter_checks;
 mod places;
 mod power;
+mod purges;
 mod queries;
 mod remote;
 mod report;

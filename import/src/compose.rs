@@ -17,6 +17,9 @@ use yaml::{Node, Place, Value};
 
 type Result<T, E = ComposeError> = std::result::Result<T, E>;
 
+/// Size of the replicated volume. It can grow, but not shrink.
+const VOLUME_SIZE: &str = "10G";
+
 /// Error in a compose file, or in a file that it needs.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
@@ -68,7 +71,9 @@ struct Project<'a> {
     passwords: BTreeMap<String, String>,
     /// Names of services, users, hosts and databases. A weak password can be equal to one.
     names: BTreeSet<String>,
-    /// Directories and volumes that need a place.
+    /// Names that the engine has for the named volumes, by their directories in the replicated volume.
+    volumes: BTreeMap<String, String>,
+    /// Other directories that need a place.
     data: BTreeSet<String>,
     left_out: BTreeSet<(Place, String)>,
     to_do: Vec<String>,
@@ -118,7 +123,7 @@ pub fn convert_compose(text: &str, input: &ComposeInput<'_>) -> Result<Converted
         |it: &&str| merged.len() == 1 && !file.ends_with(it.trim_start_matches("./")) && !file.ends_with("-");
     let others = variables.get("COMPOSE_FILE").filter(is_other);
     let to_do = Vec::from_iter(others.map(|it| format!("check that this is the right file: COMPOSE_FILE is {it}")));
-    let (resources, secrets, passwords, names, data) = Default::default();
+    let (resources, secrets, passwords, names, volumes, data) = Default::default();
     let project = Project {
         input,
         directory,
@@ -129,6 +134,7 @@ pub fn convert_compose(text: &str, input: &ComposeInput<'_>) -> Result<Converted
         secrets,
         passwords,
         names,
+        volumes,
         data,
         left_out,
         to_do,
@@ -157,6 +163,17 @@ impl Project<'_> {
                 .push("ports are published on the node: add a resource with an address that moves with them".into());
         }
         let mut file = DocumentMut::new();
+        let volume = format!("{}-data", self.name);
+        if let Some((directory, in_engine)) = self.volumes.first_key_value() {
+            let table = Table::from_iter([("size", VOLUME_SIZE), ("mount", &self.volume_mount())]);
+            let mut volumes = Table::from_iter([(&volume, table)]);
+            volumes.set_implicit(true);
+            file["volumes"] = Item::Table(volumes);
+            self.to_do.push(format!(
+                "check `size` of {volume}, which has the named volumes. To keep existing data, run for each, such as \
+                 {in_engine}: paceline volume import {volume} SOURCE {directory}"
+            ));
+        }
         resources.set_implicit(true);
         file["resources"] = Item::Table(resources);
         if !members.is_empty() {
@@ -181,11 +198,10 @@ impl Project<'_> {
             self.to_do.push(format!("choose another password for {reference}: the result has the same word in clear"));
         }
         self.leave_out_rest("the file", root);
-        let data = self.data.iter().map(|it| {
-            format!(
-                "decide where {it} lives: on a file system of the cluster, in `shared-mounts` or in `disposable-mounts`"
-            )
-        });
+        let data = self
+            .data
+            .iter()
+            .map(|it| format!("decide where {it} lives: in a volume, in `shared-mounts` or in `disposable-mounts`"));
         let missing =
             self.variables.missing.iter().map(|it| format!("the variable {it} is not set, and counts as empty"));
         let secrets = self.secrets.iter().map(|(name, origin)| format!("store {origin}: paceline secret set {name}"));
@@ -231,6 +247,11 @@ impl Project<'_> {
         // A member of a group stops if an earlier one can run nowhere. So those that serve clients come first.
         services.sort_by_cached_key(|(_, node)| node.clone().take("ports").is_null());
         Ok(services)
+    }
+
+    /// Returns the directory of the replicated volume.
+    fn volume_mount(&self) -> String {
+        format!("/srv/{}-data", self.name)
     }
 
     fn leave_out(&mut self, node: &Node, what: String) {

@@ -23,5 +23,5 @@ pub use statistics::{
     PeerStatistics, Percentiles, RingStatistics, StatisticsCollector, ThreadDelays, TokenTime, ViewChange,
 };
 pub use term::Term;
-pub use version::{FIRST_PROTOCOL, ONE_COPY_PROTOCOL, Release, VERSIONS, Versions};
+pub use version::{FIRST_PROTOCOL, ONE_COPY_PROTOCOL, Release, VERSIONS, VOLUME_PROTOCOL, Versions};
 pub use view::{Incarnation, RingId, View};

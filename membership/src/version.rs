@@ -20,6 +20,7 @@ pub struct Versions {
 /// | 7       | first version of a release: later releases can add fields to the messages of members     |
 /// | 8       | the cluster file must accept the risks of its fence devices; see `config::stored`        |
 /// |         | a node in maintenance holds its services; nodes search for second copies                 |
+/// |         | replicated volumes                                                                       |
 pub const VERSIONS: Versions = Versions { oldest: 7, newest: 8 };
 
 /// Protocol version of release 0.1.0, the first one.
@@ -28,6 +29,9 @@ pub const FIRST_PROTOCOL: u8 = 7;
 /// First protocol version in which the maintenance mode of a node holds its services, nodes search for copies, and a
 /// probe needs a proof that a service has ended.
 pub const ONE_COPY_PROTOCOL: u8 = 8;
+
+/// First protocol version in which only the successor of a volume's record can replace it.
+pub const VOLUME_PROTOCOL: u8 = 8;
 
 /// Release of a daemon.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

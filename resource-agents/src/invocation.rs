@@ -33,6 +33,8 @@ pub struct Invocation {
     pub env: BTreeMap<String, String>,
     /// Name of the user that runs the program; `None` for that of the daemon. `env` is set only after the change.
     pub user: Option<String>,
+    /// Arguments for `paceline`, which runs before the change of the user, and gets the rest as further arguments.
+    pub wrapper: Vec<String>,
     /// Text for standard input, which is otherwise empty.
     pub stdin: Option<String>,
     /// Time after which the whole process group is killed.
@@ -53,6 +55,7 @@ impl Invocation {
             args,
             env: BTreeMap::new(),
             user: None,
+            wrapper: Vec::new(),
             stdin: None,
             timeout,
             extra_time: Duration::ZERO,

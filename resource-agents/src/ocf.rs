@@ -39,6 +39,12 @@ pub const OWN_PROGRAM: &str = "paceline";
 /// First argument of that program for these agents. Their name and the action follow.
 pub const OWN_COMMAND: &str = "resource-agent";
 
+/// First argument of that program for a job with a snapshot. The volume and the command follow.
+pub const SNAPSHOT_COMMAND: &str = "with-snapshot";
+
+/// First argument of that program to delete the copies of a volume on this host. Its name follows.
+pub const PURGE_COMMAND: &str = "purge-volume";
+
 /// Returns the path of an OCF agent; `None` if it is part of [`OWN_PROGRAM`].
 #[must_use]
 pub fn script_path(ocf_root: &Path, provider: &str, kind: &str) -> Option<PathBuf> {

@@ -10,6 +10,7 @@ mod planned;
 mod postgresql;
 mod replication;
 mod ring;
+mod volumes;
 
 use crate::workspace::{cargo, root, target_directory};
 use anyhow::{Context, Result, bail, ensure};
@@ -23,7 +24,7 @@ use std::time::Instant;
 pub struct MutantsOptions {
     /// Run only mutants whose names contain this text
     name: Option<String>,
-    /// Seeds within which each mutant must be detected [default: 400; --files: 1000; --postgresql: 2000]
+    /// Seeds within which each mutant must be detected [default: 400; --files: 1000; --postgresql, --volumes: 2000]
     #[arg(long)]
     seeds: Option<u64>,
     /// Plant bugs for the simulation of random cluster files, instead of that of rings
@@ -44,6 +45,9 @@ pub struct MutantsOptions {
     /// Plant bugs for the simulation of the agent for PostgreSQL
     #[arg(long, conflicts_with_all = ["files", "planned", "answers", "availability", "past_faults", "replication"])]
     postgresql: bool,
+    /// Switch off each rule of the agent for volumes
+    #[arg(long, conflicts_with_all = ["files", "planned", "answers", "availability", "past_faults", "replication", "postgresql"])]
+    volumes: bool,
     /// Switch off each rule of replication, for the model checker
     #[arg(long, conflicts_with_all = ["files", "planned", "answers", "availability", "seeds"])]
     replication: bool,
@@ -141,6 +145,14 @@ const POSTGRESQL: Simulation = Simulation {
     seeds: 2_000,
 };
 
+const VOLUMES: Simulation = Simulation {
+    mutants: volumes::MUTANTS,
+    sources: "agents/volume/src",
+    arguments: &["--package", "paceline-volume-tests", "--test", "volumes", "--"],
+    packages: &["--package=paceline-volume"],
+    seeds: 2_000,
+};
+
 /// Runs the mutants. Returns `true` if each of them was detected.
 pub fn run(options: &MutantsOptions) -> Result<bool> {
     if options.replication {
@@ -156,6 +168,8 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
         PAST_FAULTS
     } else if options.postgresql {
         POSTGRESQL
+    } else if options.volumes {
+        VOLUMES
     } else if options.planned {
         PLANNED
     } else {
@@ -266,14 +280,15 @@ fn run_simulation(mut command: Command, seeds: u64) -> Result<Option<(String, St
 #[cfg(test)]
 mod tests {
     use super::{
-        ANSWERS, AVAILABILITY, FILES, PAST_FAULTS, PLANNED, POSTGRESQL, RINGS, later_release, replication, root,
+        ANSWERS, AVAILABILITY, FILES, PAST_FAULTS, PLANNED, POSTGRESQL, RINGS, VOLUMES, later_release, replication,
+        root,
     };
 
     /// The runs that change this code are too long for CI.
     #[test]
     fn the_code_of_each_planted_bug_exists_once() {
-        let lists =
-            [RINGS, FILES, PLANNED, ANSWERS, AVAILABILITY, PAST_FAULTS, POSTGRESQL].map(|it| (it.sources, it.mutants));
+        let lists = [RINGS, FILES, PLANNED, ANSWERS, AVAILABILITY, PAST_FAULTS, POSTGRESQL, VOLUMES]
+            .map(|it| (it.sources, it.mutants));
         let mutants = lists.into_iter().chain([("", later_release::CHANGES)]).flat_map(|(sources, mutants)| {
             mutants.iter().map(move |mutant| (root().join(sources).join(mutant.file), mutant.from))
         });

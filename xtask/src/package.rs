@@ -159,7 +159,8 @@ fn build_deb(work: &Path, out: &Path) -> Result<PathBuf> {
     let libraries = libraries.trim().trim_start_matches("shlibs:Depends=");
     let control = format!(
         "Package: paceline\nVersion: {version}\nArchitecture: {architecture}\nMaintainer: the paceline authors\n\
-         Section: admin\nPriority: optional\nDepends: {libraries}, iproute2, util-linux\nSuggests: resource-agents, fence-agents\n\
+         Section: admin\nPriority: optional\nDepends: {libraries}, iproute2, util-linux\n\
+         Suggests: resource-agents, fence-agents, drbd-utils, wireguard-tools\n\
          Description: {SUMMARY}\n {}\n",
         DESCRIPTION.replace('\n', "\n ")
     );

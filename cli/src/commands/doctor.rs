@@ -155,6 +155,18 @@ fn check_volumes(context: &Context<'_>) -> Option<Check> {
     (!engines.is_empty()).then(|| Check::new("volumes", "no container has left a volume behind", problem))
 }
 
+/// Checks that this host could take a copy of each volume. The status has the space that it lacks.
+fn check_replicated_volumes(config: &Config, summary: &api::summary::Summary) -> Option<Check> {
+    let is_imitated = summary.resources.iter().flat_map(|it| &it.volume).any(|it| it.is_imitated);
+    let is_here = |name: &config::ResourceId| config.allowed_nodes(name.as_str()).contains(&summary.node);
+    let volumes = Vec::from_iter(config.volumes().filter(|it| !is_imitated && is_here(it.0)).map(|it| it.1));
+    let (has_pool, is_encrypted) =
+        (volumes.iter().any(|it| it.pool.is_some()), volumes.iter().any(|it| it.is_encrypted));
+    let problem =
+        || volume_io::find_missing_software(has_pool, is_encrypted).map(|it| format!("for volumes, this host {it}"));
+    (!volumes.is_empty()).then(|| Check::new("replicated-volumes", "this host has the software for volumes", problem()))
+}
+
 /// Returns the output of a program, or `None` if it is not installed.
 fn output_of(program: &str, words: &[&str]) -> Option<String> {
     let called = Program::new(program).args(words).output().ok()?;
@@ -171,6 +183,7 @@ fn check_cluster(context: &Context<'_>) -> Result<Vec<Check>, Failure> {
     let mut checks = vec![check_names(&config)];
     if context.place.is_this_host() {
         checks.extend(describe_network_managers(&config));
+        checks.extend(check_replicated_volumes(&config, &summary));
     }
     if let ControlResponse::Ring(ring) = client.request(&ControlRequest::Ring, REPLY_TIMEOUT)? {
         checks.push(check_packet_sizes(&ring));

@@ -9,7 +9,7 @@ type Section = (&'static str, &'static str);
 /// Sections of `paceline --help`.
 pub(super) const SECTIONS: &[Section] = &[
     ("Watch", "status monitor console health metrics"),
-    ("Operate", "resource node cluster fencing job ticket wait"),
+    ("Operate", "resource node cluster fencing volume job ticket wait"),
     ("Configure", "config apply constraint property secret alert tag agent"),
     ("Find a cause", "explain logs incident events audit decisions quorum link ring report"),
     ("Check and try", "doctor validate check simulate graph sandbox"),

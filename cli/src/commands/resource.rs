@@ -236,7 +236,9 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             return run_agent(&mut client, operation, resource, how, context);
         }
         RunningCommand::Move { resource, to, keep, how } => {
-            let moves = describe_move(&client.request_status()?, &resource, &to);
+            let status = client.request_status()?;
+            super::volume::check_move(&status, &resource, &to)?;
+            let moves = describe_move(&status, &resource, &to);
             let expected = ExpectedResult::RunsOn(resource.clone(), to.clone());
             if keep {
                 let done = format!("{moves} and is kept there; undo with: paceline resource clear {resource}");
@@ -422,7 +424,7 @@ fn describe_result(
     (format!("{} {verb} {state}", join_names(all)), ExpectedResult::Each(all.iter().cloned().map(each).collect()))
 }
 
-fn role_request(all: &[ResourceId], role: impl Fn(&str) -> Option<TargetRole>) -> ControlRequest {
+pub(super) fn role_request(all: &[ResourceId], role: impl Fn(&str) -> Option<TargetRole>) -> ControlRequest {
     let roles = all.iter().map(|it| (it.clone(), role(it.as_str()))).collect();
     ControlRequest::Override { edit: OverrideEdit::TargetRoles(roles) }
 }

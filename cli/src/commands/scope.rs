@@ -74,6 +74,7 @@ const SCOPES: [(Scope, &[&str]); 4] = [
             "status",
             "tag",
             "ticket",
+            "volume",
             "wait",
         ],
     ),
@@ -151,7 +152,8 @@ mod tests {
             CHANGES,
             "standby, online, maintenance, move, ban, restart, debug, cleanup, test, run, suspend, resume, reset, rebalance, \
              grant, revoke, activate, fence, off, on, confirm, force, draft, init, invite, join, start, stop, reboot, \
-             upgrade, destroy, backup, restore, replace-authority, renew, up, down, kill, cut, heal, loss",
+             upgrade, destroy, backup, restore, replace-authority, renew, up, down, kill, cut, heal, loss, replace, \
+             compare, volume import",
         ),
     ];
 

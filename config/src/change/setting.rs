@@ -143,11 +143,12 @@ pub(super) fn alert(of: &Alert) -> Fields {
 }
 
 pub(super) fn job(of: &Job) -> Fields {
-    let Job { name: _, run, schedule, with, user, env, timeout } = of;
+    let Job { name: _, run, schedule, with, snapshot, user, env, timeout } = of;
     let mut fields = Fields::default();
     fields.set("run", run);
     fields.set("schedule", schedule);
     fields.set("with", with);
+    fields.set_some("snapshot", snapshot.then_some(true));
     env.iter().for_each(|(name, value)| fields.set(&format!("env.{name}"), value));
     fields.set_some("user", user.as_ref());
     fields.set("timeout", format_duration(*timeout));

@@ -56,8 +56,8 @@ impl<'c> Check<'c, '_, '_> {
                 None => (
                     format!("{source} would stay behind when `{name}` moves to another node"),
                     format!(
-                        "put it on a file system that the cluster mounts; or write shared-mounts = [{source:?}] if all \
-                         nodes have the same data, or disposable-mounts = [{source:?}] if it may be lost"
+                        "put it below `mount` of a [volumes.NAME]; or write shared-mounts = [{source:?}] if all nodes \
+                         have the same data, or disposable-mounts = [{source:?}] if it may be lost"
                     ),
                 ),
             };
@@ -124,6 +124,7 @@ impl<'c> Check<'c, '_, '_> {
 /// Returns the directory at which a resource mounts a file system.
 fn mount_point(resource: &Resource) -> Option<String> {
     match resource.agent()? {
+        agent if agent.is_volume() => Some(resource.volume()?.mount.to_owned()),
         AgentRef::Ocf { kind, .. } if kind == "Filesystem" => {
             resource.params.iter().flat_map(|set| &set.values).find(|it| it.name == "directory")?.value.clone()
         }

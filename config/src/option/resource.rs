@@ -284,7 +284,7 @@ pub(crate) static SET: Section = Section {
     later: &[],
 };
 
-const SHORT_FORMS: [Opt; 6] = [
+const SHORT_FORMS: [Opt; 7] = [
     Opt::new(
         "prefer",
         ValueKind::Scores,
@@ -324,6 +324,12 @@ const SHORT_FORMS: [Opt; 6] = [
         OptionDefault::Unset("none"),
         "This resource runs only with the promoted instance of these clones. It starts after the promotion, and stops \
          before the demotion. Short for a `[[colocation]]` and an `[[order]]`.",
+    ),
+    Opt::new(
+        "volumes",
+        ValueKind::Names(ReferenceKind::Resource),
+        OptionDefault::Unset("those that `mounts` uses"),
+        "[Volumes](volumes.md) that this resource needs. It runs where they are mounted, and after that.",
     ),
 ];
 
@@ -544,6 +550,7 @@ pub(crate) static RESOURCE: Section = Section {
         SHORT_FORMS[3],
         SHORT_FORMS[4],
         SHORT_FORMS[5],
+        SHORT_FORMS[6],
     ],
     shared: META,
     later: &[
@@ -580,6 +587,7 @@ pub(crate) static CLONE: Section = Section {
         SHORT_FORMS[3],
         SHORT_FORMS[4],
         SHORT_FORMS[5],
+        SHORT_FORMS[6],
         INSTANCES[0],
         INSTANCES[1],
         INSTANCES[2],
@@ -705,6 +713,7 @@ pub(crate) static GROUP: Section = Section {
         SHORT_FORMS[3],
         SHORT_FORMS[4],
         SHORT_FORMS[5],
+        SHORT_FORMS[6],
     ],
     shared: META,
     later: &[

@@ -4,6 +4,7 @@ use super::access::ACCESS;
 use super::constraint::{COLOCATION, FENCING_LEVEL, LOCATION, ORDER, RESOURCE_SET, TICKET};
 use super::fencing::{FENCING_ACTION, MAX_DELAY};
 use super::resource::{CLONE, GROUP, META, META_ONLY, OPERATION, RESOURCE, SET, TEMPLATE};
+use super::volume::VOLUME;
 use super::{Opt, OptionDefault, ReferenceKind, Section, ValueKind};
 use crate::cluster::{ACCELERATED_WINDOW, FAST_TOKEN};
 use crate::device::MAX_CALLS;
@@ -27,7 +28,7 @@ const fn table_option(name: &'static str, kind: ValueKind, meaning: &'static str
 }
 
 /// Tables of the cluster file, in the order of `docs/reference.md`.
-pub(crate) const SECTIONS: [&Section; 27] = [
+pub(crate) const SECTIONS: [&Section; 28] = [
     &CLUSTER,
     &QUORUM,
     &ARBITER,
@@ -39,6 +40,7 @@ pub(crate) const SECTIONS: [&Section; 27] = [
     &GROUP,
     &CLONE,
     &TEMPLATE,
+    &VOLUME,
     &LOCATION,
     &COLOCATION,
     &ORDER,
@@ -69,6 +71,7 @@ pub(crate) static FILE: Section = Section {
         table_option("groups", ValueKind::Named(&GROUP), "").also_tried(&["group"]),
         table_option("clones", ValueKind::Named(&CLONE), "").also_tried(&["clone"]),
         table_option("templates", ValueKind::Named(&TEMPLATE), "").also_tried(&["template"]),
+        table_option("volumes", ValueKind::Named(&VOLUME), "").also_tried(&["volume"]),
         table_option("tags", ValueKind::Lists, "").also_tried(&["tag"]),
         table_option("location", ValueKind::Tables(&LOCATION), "").also_tried(&["locations", "rsc_location"]),
         table_option("colocation", ValueKind::Tables(&COLOCATION), "").also_tried(&["colocations", "rsc_colocation"]),
@@ -582,6 +585,13 @@ pub(crate) static JOB: Section = Section {
             OptionDefault::Required,
             "Resource, group or clone that must run on the node of the command, and be promoted there if it is a \
              promotable clone. If the resource stops, the command is killed.",
+        ),
+        Opt::new(
+            "snapshot",
+            ValueKind::Bool,
+            OptionDefault::Bool(false),
+            "Whether the command sees a [snapshot](volumes/backups.md) of the volume that `with` names, at its usual \
+             directory. It then runs on the node with the second copy, if that is complete.",
         ),
         Opt::new(
             "time-zone",

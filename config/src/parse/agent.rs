@@ -4,7 +4,7 @@ use super::fields::Fields;
 use super::replicas;
 use super::value::Located;
 use crate::agent::{AgentRef, CommandLines, Program, Service, ServiceAddress};
-use crate::built_in::{BUILT_IN, BuiltIn, OWN_PROVIDER, Shape};
+use crate::built_in::{BUILT_IN, BuiltIn, OWN_PROVIDER};
 use crate::nearest::nearest_name;
 use crate::option::{GROUP, SET, TEMPLATE};
 use crate::report::Report;
@@ -154,7 +154,7 @@ fn check_dependent(fields: &Fields<'_>, report: &mut Report<'_>) {
         } else if !(ways.iter().any(|way| fields.has(way)) || option == "replicas" && replicas::is_supported(fields)) {
             let ways = ways.iter().map(|way| format!("`{way}`")).collect::<Vec<_>>().join(" or ");
             let message = format!("{} has `{option}`, which requires {ways}", fields.subject);
-            let kinds = BUILT_IN.iter().filter(|kind| kind.shape != Shape::Single);
+            let kinds = BUILT_IN.iter().filter(|kind| kind.shape.has_replicas());
             let kinds = String::from_iter(kinds.map(|kind| format!(" and `{}`", kind.name)));
             let hint = format!("other services than containers{kinds} need a [clones.NAME] with resource = \"...\"");
             let is_about_instances = option == "replicas" || ways == "`replicas`";

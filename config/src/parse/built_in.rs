@@ -58,7 +58,7 @@ pub(super) fn build<'a>(
 }
 
 /// Adds a value to the table `inner`, which may be missing. Other parsers report if that is no table.
-fn insert<'a>(
+pub(super) fn insert<'a>(
     outer: &mut DeTable<'a>,
     inner: &'static str,
     name: &str,

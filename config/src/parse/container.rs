@@ -63,6 +63,7 @@ pub(super) fn read(fields: &Fields<'_>, report: &mut Report<'_>) -> Container {
         args: texts(fields, "args"),
         env_files: texts(fields, "env-files"),
         network: None,
+        volumes: Vec::new(),
         aliases: texts(fields, "aliases"),
         ports: texts(fields, "ports"),
         mounts: texts(fields, "mounts"),

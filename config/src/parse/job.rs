@@ -19,7 +19,12 @@ pub(super) fn read(file: &Fields<'_>, report: &mut Report<'_>) -> BTreeMap<JobId
         let text = |option| fields.text(option).map(|text| text.value.to_owned());
         let run = text("run").unwrap_or_default();
         let (env, timeout) = (super::to_map(fields.pairs("env")), fields.duration("timeout"));
-        let job = Job { name: name.clone(), run, schedule, with, user: text("user"), env, timeout };
+        let snapshot = fields.bool("snapshot");
+        if snapshot && !file.named_tables("volumes").iter().any(|(name, _)| name.value == with.as_str()) {
+            let message = format!("{} has `snapshot`, so `with` must name a volume", fields.subject);
+            report.error(fields.span_of("with"), message, None);
+        }
+        let job = Job { name: name.clone(), run, schedule, with, snapshot, user: text("user"), env, timeout };
         jobs.insert(name, job);
     }
     jobs

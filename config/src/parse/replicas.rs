@@ -19,7 +19,7 @@ pub(super) fn clone_name(resource: &str) -> String {
 
 /// Returns `true` if a resource may have `replicas`.
 pub(super) fn is_supported(fields: &Fields<'_>) -> bool {
-    fields.has("image") || find_kind(fields).is_some_and(|kind| kind.shape != Shape::Single)
+    fields.has("image") || find_kind(fields).is_some_and(|kind| kind.shape.has_replicas())
 }
 
 fn find_kind(fields: &Fields<'_>) -> Option<&'static BuiltIn> {

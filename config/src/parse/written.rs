@@ -37,6 +37,7 @@ pub(super) fn read(file: &Fields<'_>, spots: &mut Positions, report: &mut Report
     configuration.apply_templates(configuration.properties[0].values.pacemaker_defaults == Some(true));
     configuration.resources.iter_mut().for_each(resource::add_default_monitor);
     configuration.resources.iter_mut().for_each(super::container::connect_groups);
+    super::volume::mark_directories(&mut configuration.resources);
     resource::report_alike_instances(file, &configuration.resources, report);
     configuration
 }

@@ -3,6 +3,7 @@
 use crate::RefusedChange;
 use crate::control::Refusal;
 use crate::replication::{REPLICATION, Replication};
+use crate::volume::{RECORD, Record};
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -182,6 +183,11 @@ impl fmt::Display for Attribute {
                 Ok(replication) => write!(f, "{service} reports: {replication}"),
                 Err(_) => write!(f, "the primary of {service} has recorded its standbys"),
             };
+        }
+        if let Some((volume, Ok(record))) =
+            name.strip_prefix(RECORD).zip(value.as_deref().map(serde_json::from_str::<Record>))
+        {
+            return write!(f, "the volume {volume} {record}");
         }
         match value {
             // Events are shown to all roles.

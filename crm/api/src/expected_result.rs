@@ -254,6 +254,7 @@ mod tests {
     fn cluster(nodes: &[&str], failed: u32) -> Summary {
         let web = ResourceSummary {
             lacks_promoted: false,
+            volume: None,
             is_waiting: false,
             name: id("web"),
             group: Some(id("shop")),

@@ -44,7 +44,7 @@ pub struct FoundingMark {
 pub struct ClusterMemory {
     /// Overrides, without tickets.
     pub overrides: Overrides,
-    /// Permanent attributes that rules read, and [`LOST_RECORD`] for each database.
+    /// Permanent attributes that rules read, and [`LOST_RECORD`] for each database and volume.
     pub attributes: Attributes,
     /// Names under which agents know renamed resources.
     pub service_names: BTreeMap<ResourceId, ResourceId>,

@@ -33,6 +33,7 @@ mod secret;
 pub mod summary;
 mod text;
 pub mod veil;
+pub mod volume;
 
 pub use attribute::{Attribute, AttributeTarget, Attributes, MAX_ATTRIBUTE_NAME, MAX_ATTRIBUTE_VALUE, MAX_ATTRIBUTES};
 pub use author::Author;

@@ -183,6 +183,9 @@ pub struct ResourceSummary {
     /// Name of the systemd unit, if the primitive is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unit: Option<String>,
+    /// State of its copies, if the primitive is a volume.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub volume: Option<crate::volume::VolumeSummary>,
     /// Primaries of the mandatory colocations of the primitive, its group or its clone.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub with: Vec<ResourceId>,

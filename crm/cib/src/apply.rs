@@ -550,6 +550,10 @@ impl Cib {
             let what = format!("this file is for the cluster {other}, but you are connected to {own}");
             return refuse(what, "connect to that cluster, or correct `name` in [cluster]");
         }
+        if config.volumes().next().is_some() && self.durable.protocol < membership::VOLUME_PROTOCOL {
+            return refuse("volumes need an upgraded cluster".to_owned(), "first run: paceline cluster upgrade");
+        }
+        self.durable.attributes.check_volumes(config)?;
         secret::check_references(self, config)?;
         self.cluster().may_remove_nodes(config, |node| self.has_failed_mark(node))?;
         self.cluster().may_change_roles(config)?;

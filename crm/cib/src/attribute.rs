@@ -10,7 +10,7 @@ use crate::apply::require_quorum;
 use crate::{ChangeNews, Cib, Cluster, NodeStatus, Nodes, ViewContext};
 use api::control::Refusal;
 use api::{Attribute, AttributeTarget, RefusedChange};
-use membership::Incarnation;
+use membership::{Incarnation, VOLUME_PROTOCOL};
 
 impl NodeStatus {
     pub(crate) fn clear_attributes(&mut self) {
@@ -93,6 +93,9 @@ impl Cib {
             }
             _ => {
                 require_quorum(context, "the attribute was not changed")?;
+                if attribute.subject == AttributeTarget::Cluster && self.durable.protocol >= VOLUME_PROTOCOL {
+                    self.durable.attributes.check_record(attribute)?;
+                }
                 self.set_permanent_attribute(attribute, context)?
             }
         };

@@ -16,6 +16,7 @@ use crate::{Activity, Cib, Cluster, Jobs, NodeState};
 use api::control::Refusal;
 use api::problem::{ProblemKind, Topic};
 use api::risk::Risk;
+use api::volume::{CopyState, find_report};
 use api::{Author, JobEnd, JobRun, RefusedChange};
 use config::{Job, JobId, NodeId, OperationName, ResourceId, Schedule};
 use jiff::Timestamp;
@@ -164,28 +165,39 @@ impl<'c> Cluster<'c> {
 impl<'c> Jobs<'c> {
     /// Returns `true` if a resource runs on a node and no order ends this. A promotable clone must be promoted there.
     /// `is_up` decides which states count as running.
-    fn serves(self, resource: &ResourceId, node: &NodeId, is_up: impl Fn(Activity) -> bool) -> bool {
+    fn serves(self, resource: &ResourceId, node: &NodeId, is_any_role: bool, is_up: impl Fn(Activity) -> bool) -> bool {
         let Some(status) = self.cluster.nodes.get(node) else { return false };
         self.cluster.definitions.primitives(resource).iter().all(|primitive| {
-            let is_promotable = self.cluster.definitions.promotable_clone(primitive).is_some();
+            let needs_promotion = !is_any_role && self.cluster.definitions.promotable_clone(primitive).is_some();
             status.resources.iter().any(|(id, history)| {
                 id.base_name() == primitive.as_str()
                     && is_up(history.activity())
-                    && (history.is_promoted() || !is_promotable)
+                    && (history.is_promoted() || !needs_promotion)
                     && !history.pending.values().any(|order| ends_jobs(order.key.name))
             })
         })
     }
 
-    /// Returns `true` if a resource runs on a node without a failure, in the role that its jobs need.
+    /// Returns `true` if a resource runs on a node without a failure, and is promoted there if it is promotable.
     pub fn runs_well(self, resource: &ResourceId, node: &NodeId) -> bool {
-        self.serves(resource, node, |activity| activity == Activity::Active)
+        self.serves(resource, node, false, |activity| activity == Activity::Active)
+    }
+
+    /// Returns `true` if a node has what a job needs of its resource.
+    pub fn suits_job(self, job: &Job, node: &NodeId) -> bool {
+        self.serves(&job.with, node, job.snapshot, |activity| activity == Activity::Active)
+            && (!job.snapshot || self.copy_state(job, node).is_some_and(CopyState::is_complete))
+    }
+
+    /// Returns the state of a node's copy, if the job reads a snapshot.
+    fn copy_state(self, job: &Job, node: &NodeId) -> Option<CopyState> {
+        Some(find_report(&self.cluster.nodes.get(node).filter(|_| job.snapshot)?.attributes, &job.with)?.state)
     }
 
     /// Returns `true` if a job that runs on this node can continue: its resource has not stopped there.
     pub fn can_continue_job(self, job: &JobId, node: &NodeId) -> bool {
         let job = self.cluster.config.jobs.get(job);
-        job.is_some_and(|job| self.serves(&job.with, node, |activity| activity != Activity::Inactive))
+        job.is_some_and(|job| self.serves(&job.with, node, job.snapshot, |activity| activity != Activity::Inactive))
     }
 
     /// Returns the run of a job that has not ended.
@@ -270,8 +282,9 @@ impl<'c> Jobs<'c> {
     fn new_run(self, job: &Job, started_ms: u64, unmanaged: &BTreeSet<ResourceId>) -> Result<JobRun, String> {
         let number = self.jobs.get(&job.name).map_or(1, JobState::next_number);
         let nodes = self.cluster.config.nodes.keys().filter(|node| self.votes.takes_orders(node));
-        let nodes = nodes.filter(|node| self.runs_well(&job.with, node));
-        let runs = nodes.cloned().filter_map(|node| {
+        let mut nodes = Vec::from_iter(nodes.filter(|node| self.suits_job(job, node)));
+        nodes.sort_by_key(|node| self.copy_state(job, node) == Some(CopyState::Mounted));
+        let runs = nodes.into_iter().cloned().filter_map(|node| {
             let (incarnation, obstacle) =
                 (self.cluster.nodes.online_incarnation(&node)?, self.obstacle(job, &node, started_ms, unmanaged));
             let run = JobRun { number, due_ms: None, author: None, node, incarnation, started_ms, end: None };
@@ -369,7 +382,7 @@ impl Cib {
                 let is_next = state.current_run().is_none() && run.number == state.next_number();
                 let is_here = self.online_incarnation(&run.node) == Some(run.incarnation)
                     && self.jobs().obstacle(job, &run.node, run.started_ms, &BTreeSet::new()).is_none()
-                    && self.jobs().runs_well(&job.with, &run.node);
+                    && self.jobs().suits_job(job, &run.node);
                 if !is_due || !is_next || !is_here {
                     if run.author.is_none() {
                         return Ok(None);

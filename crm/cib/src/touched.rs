@@ -6,6 +6,7 @@
 use crate::file::service_name::SCORE_PREFIX;
 use crate::{ChangeNews, Cib, CibChange, RemoteChange, RemoteReport, ResourceMap};
 use api::replication::REPLICATION;
+use api::volume::RECORD;
 use api::{Attribute, AttributeTarget, OverrideEdit};
 use config::{ResourceId, Scope};
 use std::sync::Arc;
@@ -100,7 +101,7 @@ impl Cib {
                 let scored = Vec::from_iter(of_resource.strip_prefix(SCORE_PREFIX).map(str::to_owned));
                 (!self.definitions.all_read_attribute(name)).then_some(scored)
             }
-            AttributeTarget::Cluster => name.starts_with(REPLICATION).then(Vec::new),
+            AttributeTarget::Cluster => [REPLICATION, RECORD].iter().any(|it| name.starts_with(it)).then(Vec::new),
             AttributeTarget::NodeUtilization { .. } | AttributeTarget::ResourceUtilization { .. } => None,
         }
     }

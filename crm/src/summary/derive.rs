@@ -78,6 +78,7 @@ pub(crate) fn summarize(
     let settings = settings_at(cib, context.wall_ms);
     let now = settings.facts();
     super::replication::add_replication(cib, &mut resources);
+    super::volume::add_volumes(cib, &mut resources);
     let failures = failures(cib, now, schedule, &resources, context.wall_ms);
     note_unproven_recoveries(&mut resources, &failures, context.wall_ms);
     let roll_outs = cib.durable.roll_outs.iter().filter(|(_, it)| it.is_running());

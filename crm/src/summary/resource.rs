@@ -258,6 +258,7 @@ pub(super) fn summarize_resource(
         outage: None,
         address: if let AgentRef::Service(Service::Address(it)) = agent { Some(it.to_string()) } else { None },
         unit: if let AgentRef::Service(Service::Unit(it)) = agent { Some(it.clone()) } else { None },
+        volume: None,
         with: Vec::new(),
         line: None,
         name: name.clone(),

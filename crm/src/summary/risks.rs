@@ -71,7 +71,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     add_notification_risks(cib, &mut risks);
     add_image_risks(cib, &mut risks);
     risks.extend(super::replication::replication_risks(cib).chain(super::replication::reported_risks(cib)));
-    risks.extend(super::drbd::copy_risks(cib));
+    risks.extend(super::drbd::copy_risks(cib).chain(super::volume::volume_risks(cib)));
     for (name, nodes) in suspects.iter().filter_map(|id| Some((id, duplicates(cib, id)?))) {
         let text = format!("{name} runs on {}, but may only run once", join_names(nodes));
         risks.push(Risk::new(ProblemKind::RunsTwice, name, text).with_remedy(

@@ -171,7 +171,8 @@ impl Project<'_> {
         }
         let mounts = std::mem::take(&mut it.mounts);
         let data = mounts.iter().map(|it| Mount::parse(it)).filter(|it| it.has_data());
-        self.data.extend(data.map(|it| it.source.unwrap_or(it.target).to_owned()));
+        let sources = data.map(|it| it.source.unwrap_or(it.target).to_owned());
+        self.data.extend(sources.filter(|it| !self.volumes.contains_key(it)));
         it.set_list("args", args);
         it.set_list("mounts", mounts);
         it.set_list("engine-options", unique(options, String::clone));
@@ -280,7 +281,7 @@ impl Project<'_> {
     }
 
     fn read_volume(&mut self, it: &mut Draft, mut volume: Node) -> Result<()> {
-        let (source, target, options) = if let Some(target) = volume.take_text("target")? {
+        let (source, target, mut options) = if let Some(target) = volume.take_text("target")? {
             let (kind, mut bind, mut named) = (volume.take_text("type")?, volume.take("bind"), volume.take("volume"));
             let read_only = volume.take_flag("read_only")?.filter(|it| *it).map(|_| "ro".to_owned());
             let no_copy = named.take_flag("nocopy")?.filter(|it| *it).map(|_| "nocopy".to_owned());
@@ -329,7 +330,17 @@ impl Project<'_> {
                     definition.take("driver");
                 }
                 self.leave_out_rest(&format!("the volume {name}"), definition);
-                own.unwrap_or(if is_external { name } else { format!("{}_{name}", self.name) })
+                if options.contains("nocopy") {
+                    self.leave_out(
+                        &volume,
+                        format!("`nocopy` of the volume {name}: it begins with the files of the image"),
+                    );
+                    options = Vec::from_iter(options.split(',').filter(|it| *it != "nocopy")).join(",");
+                }
+                let directory = format!("{}/{name}", self.volume_mount());
+                let in_engine = own.unwrap_or(if is_external { name } else { format!("{}_{name}", self.name) });
+                self.volumes.insert(directory.clone(), in_engine);
+                directory
             }
             None => String::new(),
         };

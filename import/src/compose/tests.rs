@@ -68,7 +68,8 @@ fn short_and_long_forms_are_converted() {
     assert_eq!(it.args, ["--now", "serve", "--save", "", "a b"]);
     assert_eq!(it.options, ["--entrypoint=/init", "--read-only=true", "--ulimit=nofile=1:2"]);
     assert_eq!(it.ports, ["80", "[::1]:5353:53/udp"]);
-    let mounts = "/srv/x:/x:ro /home/me/y:/y myshop_v:/v /srv/My.Shop/z:/z:ro ${secret:myshop-key}:/run/secrets/id";
+    let mounts =
+        "/srv/x:/x:ro /home/me/y:/y /srv/myshop-data/v:/v /srv/My.Shop/z:/z:ro ${secret:myshop-key}:/run/secrets/id";
     assert_eq!(it.mounts.join(" "), mounts);
     assert_eq!(it.check.as_deref(), Some(r#"["/ok","a b"]"#));
 }

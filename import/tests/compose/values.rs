@@ -106,7 +106,8 @@ impl Values {
             }
             "volumes" if it["type"] == "tmpfs" => self.add("tmpfs", target + &flag(&it["read_only"], ":ro")),
             "volumes" => {
-                let source = project[key][&source]["name"].as_str().unwrap_or(&source);
+                let is_named = it["type"] == "volume" && !source.is_empty();
+                let source = &if is_named { format!("/srv/{}-data/{source}", text(&project["name"])) } else { source };
                 let flags = [flag(&it["read_only"], "ro"), flag(&it["volume"]["nocopy"], "nocopy")];
                 let options = flags.into_iter().chain(["selinux", "propagation"].map(|name| text(&it["bind"][name])));
                 self.add_mount(key, source, &target, options);

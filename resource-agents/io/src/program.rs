@@ -53,6 +53,10 @@ pub(crate) fn start_program(
     if let Some(group) = &context.group {
         words.extend(["/bin/sh".into(), "-c".into(), JOIN_SCRIPT.into(), group.into()]);
     }
+    if !invocation.wrapper.is_empty() {
+        words.push(resolve_own_program(&Invocation::new(OWN_PROGRAM, Vec::new(), Duration::ZERO)).into());
+        words.extend(invocation.wrapper.iter().map(Into::into));
+    }
     if let Some(name) = &invocation.user {
         let user = find_user(name)?;
         let (uid, gid) = (format!("--reuid={}", user.uid), format!("--regid={}", user.gid));

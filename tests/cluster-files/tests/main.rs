@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 /// Options that the generator never writes, with the reason. `*` stands for all options of a table.
-const NEVER_WRITTEN: [(&str, &str, &str); 38] = [
+const NEVER_WRITTEN: [(&str, &str, &str); 42] = [
     ("[cluster]", "*", ENVIRONMENT),
     ("[quorum]", "*", ENVIRONMENT),
     ("[quorum.arbiter]", "*", ENVIRONMENT),
@@ -33,6 +33,10 @@ const NEVER_WRITTEN: [(&str, &str, &str); 38] = [
     ("[resources.NAME]", "wait-for", OPTIONAL),
     ("[groups.NAME]", "wait-for", OPTIONAL),
     ("[clones.NAME]", "wait-for", OPTIONAL),
+    ("[volumes.NAME]", "*", DRBD),
+    ("[resources.NAME]", "volumes", DRBD),
+    ("[groups.NAME]", "volumes", DRBD),
+    ("[clones.NAME]", "volumes", DRBD),
     ("[resources.NAME]", "settings", "it needs PostgreSQL"),
     ("[resources.NAME]", "hba", "it needs PostgreSQL"),
     (
@@ -56,6 +60,7 @@ const ENVIRONMENT: &str = "the environment sets it, and other simulated worlds v
 const FOR_AGENTS: &str = "only agents read these values";
 const OPTIONAL: &str = "the laws require nothing of an optional order";
 const IMAGE: &str = "needs a container engine and an image";
+const DRBD: &str = "a volume needs DRBD, and has a simulation of its own";
 const OF_CLONES: &str = "it is drawn for clones: for other resources, only clients wait for it";
 const SCORES: &str = "the generator writes scores as numbers";
 

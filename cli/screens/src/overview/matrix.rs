@@ -10,6 +10,7 @@ use api::problem::failures_of;
 use api::summary::{
     ClusterActivity, InstanceSummary, NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary,
 };
+use api::volume::{CopyState, VolumeSummary};
 use config::{NodeId, ResourceId};
 use std::collections::BTreeMap;
 
@@ -134,7 +135,17 @@ fn describe_kind(resource: &ResourceSummary) -> String {
         _ => format!("clone {name}"),
     });
     let with = resource.with.first().map(|_| format!("with {}", join_some(&resource.with)));
-    api::join_names([resource.address.clone(), resource.unit.clone(), clone, with].into_iter().flatten())
+    api::join_names(
+        [
+            resource.address.clone(),
+            resource.unit.clone(),
+            resource.volume.as_ref().map(|it| it.mount.clone()),
+            clone,
+            with,
+        ]
+        .into_iter()
+        .flatten(),
+    )
 }
 
 fn condition_mark(state: ResourceCondition) -> Mark {
@@ -212,9 +223,18 @@ fn find_cells(summary: &Summary, resource: &ResourceSummary) -> BTreeMap<NodeId,
     cells
 }
 
+fn copy_label(volume: &VolumeSummary, node: &NodeId) -> Label {
+    match volume.copies.get(node).copied().flatten().unwrap_or_default() {
+        state @ CopyState::Mounted => Label::new(Mark::Promoted, state).with_note(volume.describe_state()),
+        state @ (CopyState::Complete | CopyState::Spare) => Label::new(Mark::Plain, state),
+        state => Label::new(Mark::Warn, state),
+    }
+}
+
 fn instance_label(resource: &ResourceSummary, instance: &InstanceSummary) -> Label {
     let label = match instance.state {
         _ if instance.unmonitored => Label::new(Mark::Warn, "not monitored"),
+        ResourceCondition::Started if let Some(volume) = &resource.volume => return copy_label(volume, &instance.node),
         ResourceCondition::Started if instance.promoted => Label::new(Mark::Promoted, "promoted"),
         ResourceCondition::Started if resource.wanted.promoted > 0 => Label::new(Mark::Plain, "unpromoted"),
         state => Label::new(condition_mark(state), state),

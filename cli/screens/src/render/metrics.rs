@@ -10,6 +10,7 @@ use api::Readiness;
 use api::control::{KeysReport, RingReport};
 use api::outages::{OutageRecord, Outages};
 use api::summary::{ClusterActivity, NodeCondition, ResourceSummary, Summary};
+use api::volume::{VolumeState, VolumeSummary};
 use durations::Durations;
 use page::{MetricKind, Page};
 
@@ -83,6 +84,7 @@ pub fn format_metrics(reading: Option<&Reading>, figures: &EventFigures, is_up: 
     add_node_metrics(&mut page, summary);
     fencing::add_fencing_metrics(&mut page, reading);
     add_resource_metrics(&mut page, summary);
+    add_volume_metrics(&mut page, summary);
     let Some(ring) = &reading.ring else { return page.text };
     add_outage_metrics(&mut page, summary, &figures.outages);
     figures.durations.add_metrics(&mut page);
@@ -113,6 +115,27 @@ fn add_node_metrics(page: &mut Page, summary: &Summary) {
     for node in &summary.nodes {
         let is_dc = summary.dc.as_ref() == Some(&node.name);
         page.add_value("paceline_node_dc", &[("node", node.name.as_str())], u64::from(is_dc));
+    }
+}
+
+fn add_volume_metrics(page: &mut Page, summary: &Summary) {
+    type Count = fn(&VolumeSummary) -> u64;
+    let counts: [(&str, &str, Count); 4] = [
+        ("paceline_volume_protected", "1 if two nodes have all writes.", |it| {
+            u64::from(it.state == VolumeState::Protected)
+        }),
+        ("paceline_volume_complete_copies", "Available copies that are known to have all writes.", |it| {
+            it.copies.values().flatten().filter(|it| it.is_complete()).count() as u64
+        }),
+        ("paceline_volume_used_percent", "Used part of the file system; 0 while it is not mounted.", |it| {
+            it.used_percent.unwrap_or_default().into()
+        }),
+        ("paceline_volume_size_bytes", "Space of each copy.", |it| it.size_bytes),
+    ];
+    let volumes = Vec::from_iter(summary.resources.iter().filter_map(|it| Some((&it.name, it.volume.as_ref()?))));
+    for (name, help, count) in counts.into_iter().filter(|_| !volumes.is_empty()) {
+        page.start_metric(name, MetricKind::State, help);
+        volumes.iter().for_each(|(volume, it)| page.add_value(name, &[("resource", volume.as_str())], count(it)));
     }
 }
 

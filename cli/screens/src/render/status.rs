@@ -280,7 +280,9 @@ fn format_resources(summary: &Summary, detail: Detail, clock: &Clock, paint: Pai
         );
         out.push_str(line.trim_end());
         out.push('\n');
-        if resource.clone.is_some() && !resource.nodes.is_empty() {
+        if let Some(volume) = resource.volume.as_ref().filter(|_| !resource.nodes.is_empty()) {
+            out.push_str(&wrap(&format!("{indent}  "), &volume.to_string()));
+        } else if resource.clone.is_some() && !resource.nodes.is_empty() {
             out.push_str(&wrap(&format!("{indent}  on "), &instances(resource)));
         } else if resource.nodes.len() > 1 {
             let nodes: Vec<&str> = resource.nodes.iter().map(|node| node.as_str()).collect();

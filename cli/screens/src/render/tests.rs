@@ -54,6 +54,7 @@ fn node(name: &str) -> NodeId {
 fn resource(name: &str, group: Option<&str>, state: ResourceCondition, nodes: &[&str]) -> ResourceSummary {
     ResourceSummary {
         lacks_promoted: false,
+        volume: None,
         is_waiting: false,
         name: ResourceId::new(name).unwrap(),
         group: group.map(|group| ResourceId::new(group).unwrap()),

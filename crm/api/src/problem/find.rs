@@ -123,6 +123,10 @@ fn add_risk(summary: &Summary, all: &mut Vec<Draft<'_>>, risk: &Risk) {
         return match risk.subject.topic() {
             Topic::NextFailure if draft.problem.reaction.is_empty() => draft.problem.reaction.clone_from(&risk.text),
             Topic::NextFailure | Topic::Job(_) => draft.problem.details.push(risk.text.clone()),
+            // A volume that is mounted is not the cause of an outage.
+            _ if service.is_some_and(|it| it.volume.is_some() && it.is_serving()) => {
+                draft.problem.details.push(risk.to_string())
+            }
             // Nothing is forced while a fencing may still bring the solution.
             _ => draft.add_risk(risk, service.is_some_and(is_down) && summary.fencing.is_empty()),
         };

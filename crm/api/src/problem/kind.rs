@@ -52,7 +52,7 @@ pub enum ProblemKind {
     Resource,
     /// A resource runs more often than allowed.
     RunsTwice,
-    /// A standby of a database does not replicate, or none can be promoted.
+    /// A standby of a database or a copy of a volume does not replicate, or none can be promoted.
     Replication,
     /// This site has lost a ticket that no operator has revoked, or may use one that it does not hold.
     Ticket,

@@ -2,6 +2,7 @@
 
 use crate::{Cib, Durable, JobState};
 use api::replication::REPLICATION;
+use api::volume::RECORD;
 use api::{ClusterMemory, LOST_RECORD};
 use config::Overrides;
 
@@ -13,7 +14,7 @@ impl Cib {
         let mut attributes = attributes.clone();
         let is_read = |name: &String| self.definitions.written.used_attributes().contains(name.as_str());
         attributes.nodes.values_mut().for_each(|all| all.retain(|name, _| is_read(name)));
-        attributes.cluster.retain(|name, _| name.starts_with(REPLICATION));
+        attributes.cluster.retain(|name, _| name.starts_with(REPLICATION) || name.starts_with(RECORD));
         attributes.cluster.values_mut().for_each(|it| LOST_RECORD.clone_into(it));
         let mut overrides = Overrides { tickets: [].into(), rebalance: Vec::new(), ..overrides.clone() };
         for passing in std::mem::take(&mut overrides.passing_moves) {

@@ -71,7 +71,7 @@ fn keep_for_jobs(configuration: &mut Arc<Configuration>, cib: &Cib) {
     if has_rules || written.properties.iter().any(|set| set.values.node_health_strategy.is_some()) {
         return;
     }
-    let running = cib.jobs().running().filter(|(job, run)| cib.jobs().runs_well(&job.with, &run.node));
+    let running = cib.jobs().running().filter(|(job, run)| cib.jobs().suits_job(job, &run.node));
     let (mut next, mut kept) =
         (Vec::from_iter(running.flat_map(|(job, _)| cib.definitions.primitives(&job.with))), BTreeSet::new());
     while let Some(name) = next.pop() {

@@ -116,6 +116,9 @@ impl SharedState {
             Ok(options) => options,
             Err(verdict) => return verdict,
         };
+        if let Err(why) = self.create_directories(resource, container, task.timeout / 2).await {
+            return (Outcome::Error, why);
+        }
         let owned = container.clone();
         if let Err(why) = Self::run_blocking(move || check_sources(&owned)).await {
             return (Outcome::Error, why);

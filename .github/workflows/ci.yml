@@ -31,7 +31,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [units, world, planted-bugs, rings, scheduler, chaos, hosts, timed, clients, stacks, storage,
-          machines, debian-13, dependencies]
+          volumes, machines, debian-13, dependencies]
     runs-on: ubuntu-latest
     container:
       image: rust:1.95-bookworm

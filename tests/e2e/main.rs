@@ -2,8 +2,8 @@
 //!
 //! One program with several modes. Called as `fence_hosts`, it is the fence agent of the test hosts, and as
 //! `drawn/Service` the agent of random cluster files. With `host-init` it is the first process of a test host. With
-//! `chaos` it injects random faults, with `address`, `clients`, `postgresql`, `remote`, `speed`, `stacks` or `status`
-//! it measures. Otherwise it runs the tests.
+//! `chaos` it injects random faults, with `address`, `clients`, `postgresql`, `remote`, `speed`, `stacks`, `status` or
+//! `volumes` it measures. Otherwise it runs the tests.
 
 // These tests use real clocks, sockets and processes, and print results.
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout, clippy::print_stderr)]
@@ -18,6 +18,7 @@ mod nodes;
 mod postgresql;
 mod random;
 mod services;
+mod volumes;
 
 use benchmarks::{remote_speed, speed, status};
 use fencing::{devices, emulators, ipmi, port, redfish, sbd, two_nodes, watchdogs};
@@ -61,11 +62,15 @@ fn main() -> ExitCode {
         Some("chaos") if std::env::args().any(|it| it == "--postgresql") => {
             |arguments| runner::exit_code(postgresql::random::run(&Vec::from_iter(arguments)))
         }
+        Some("chaos") if std::env::args().any(|it| it == "--volumes") => {
+            |arguments| runner::exit_code(volumes::random::run(&Vec::from_iter(arguments)))
+        }
         Some("chaos") => chaos::run,
         Some("remote") => remote_speed::run,
         Some("speed") => speed::run,
         Some("stacks") => stacks::bench::run,
         Some("status") => status::run,
+        Some("volumes") => |_| runner::exit_code(volumes::bench::run()),
         _ => return runner::run_all(&untimed_tests(), &timed_tests()),
     };
     programs::build().map_or_else(|error| runner::exit_code(Err(error)), |()| run(arguments))
@@ -197,6 +202,7 @@ fn untimed_tests() -> Vec<Test> {
         ("agents: dampened attributes", Needs::Time, ocf_contract::dampening),
         ("agents: updated metadata", Needs::Time, ocf_contract::updated_agent),
         ("agents: a limit of actions on each node", Needs::Time, ocf_contract::action_limit),
+        ("volumes: the commands, in a sandbox", Needs::Time, volumes::sandbox::life_of_a_volume),
         ("agents: handlers of DRBD", Needs::Time, drbd::handlers),
         ("agents: unsupported commands", Needs::Time, agents::not_offered),
         ("agents: the status as a web page", Needs::Files(&[agents::MONITOR]), agents::status_page),
@@ -359,6 +365,10 @@ fn timed_tests() -> Vec<Test> {
         ("stacks: NFS on LVM", Needs::Long(stacks::NFS.files), || stacks::test(&stacks::NFS)),
         ("stacks: PostgreSQL on DRBD", Needs::Long(stacks::DRBD.files), || stacks::test(&stacks::DRBD)),
         ("stacks: PostgreSQL on DRBD, after a resync", Needs::Long(stacks::DRBD.files), stacks::late_loss_of_link),
+        ("volumes: the pages", Needs::Long(volumes::FILES), volumes::guide::pages),
+        ("volumes: a compose application", Needs::Long(volumes::FILES), volumes::guide::compose_application),
+        ("volumes: each fault, on three nodes", Needs::Long(volumes::FILES), || volumes::random::nightly(false)),
+        ("volumes: each fault, on two nodes", Needs::Long(volumes::FILES), || volumes::random::nightly(true)),
         (
             "emulated machines: watchdogs, pauses, disks",
             Needs::Long(nodes::machines::FILES),

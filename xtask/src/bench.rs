@@ -38,6 +38,8 @@ enum Benchmark {
     Example(Forwarded),
     /// Measure the write outages of PostgreSQL (as root), and compare with Patroni
     Postgresql(Forwarded),
+    /// Measure outages and writes of a volume (as root), and compare with DRBD by hand under Pacemaker
+    Volumes(Forwarded),
     /// Measure many remote nodes under three members (as root), and compare with Pacemaker
     #[command(after_help = "[NODES[xRESOURCES]]... [--token=SECONDS] [--no-peer]")]
     Remote(Forwarded),
@@ -107,6 +109,7 @@ pub fn run(options: &BenchOptions) -> Result<bool> {
         Benchmark::Services(words) => words.bench("speed"),
         Benchmark::Stacks(words) => words.bench("stacks"),
         Benchmark::Status(words) => words.bench("status"),
+        Benchmark::Volumes(words) => words.bench("volumes"),
         Benchmark::Watch(options) => watch::run(options),
     }
 }

@@ -40,6 +40,8 @@ enum Part {
     Stacks,
     /// NFS and DRBD, on emulated machines
     Storage,
+    /// Replicated volumes, on emulated machines
+    Volumes,
     /// Watchdogs, pauses, full disks and power cuts, on emulated machines
     Machines,
     /// Packages, migration and stacks on Debian 13
@@ -91,6 +93,7 @@ impl Part {
                     "--skip=Debian 13",
                     "--skip=stacks:",
                     "--skip=clients:",
+                    "--skip=volumes:",
                     "--skip=emulated machines:",
                 ]),
                 // These run in CI too, but without their slow steps.
@@ -100,6 +103,7 @@ impl Part {
             Part::Clients => vec![e2e(&["[nightly, alone] clients:", "--nocapture"])],
             Part::Stacks => vec![e2e(&["[nightly, alone] stacks:", "--skip=NFS", "--skip=DRBD"])],
             Part::Storage => vec![e2e(&["stacks: NFS"]), e2e(&["stacks: PostgreSQL on DRBD"])],
+            Part::Volumes => vec![e2e(&["[nightly, alone] volumes:", "--nocapture"])],
             Part::Machines => vec![e2e(&["emulated machines:", "--nocapture"])],
             Part::Debian13 => vec![e2e(&["Debian 13"])],
             Part::Dependencies => vec![line("deny check bans licenses sources"), line("deny check advisories")],

@@ -6,7 +6,7 @@ use crate::harness::hosts::NODES;
 use crate::harness::page::{PageHosts, for_each_host};
 
 /// Beginnings of the paths of pages with a test of their own.
-const OTHERS: [&str; 6] = ["compose.md", "install.md", "arbiter.md", "pacemaker.md", "postgresql", "stacks"];
+const OTHERS: [&str; 7] = ["compose.md", "install.md", "arbiter.md", "pacemaker.md", "postgresql", "stacks", "volumes"];
 
 pub fn every_command() -> Result<(), String> {
     let mut hosts = PageHosts::start("operations")?;

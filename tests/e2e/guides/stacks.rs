@@ -6,11 +6,11 @@ mod calls;
 mod catalog;
 mod cluster;
 mod connections;
-mod manager;
+pub mod manager;
 mod resync;
 mod scenario;
 mod shutdown;
-mod testbed;
+pub mod testbed;
 
 pub use catalog::{DRBD, GALERA, GUEST, HAPROXY, NFS, PAF, REDIS};
 pub use resync::late_loss_of_link;

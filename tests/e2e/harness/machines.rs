@@ -64,7 +64,7 @@ for node in $4; do
     ip -n $0 tuntap add dev $node mode tap
     ip -n $0 link set "$node" master br0 up
     qemu-img create -q -f qcow2 -F raw -b "$1/root.img" $node.qcow2
-    truncate -s 200M $node.img
+    truncate -s 400M $node.img
 done
 truncate -s 200M shared.img
 "$3" package --programs "$2" --out package

@@ -1,5 +1,5 @@
 //! Applications from compose files on three hosts, with a real registry. The images are stand-ins made of busybox, and
-//! the shared storage is a bind mount of a directory that all hosts have.
+//! the volume is a bind mount of a directory that all hosts have. `volumes::guide` has a real one.
 
 use crate::harness::hosts::{Hosts, NODES, SERVICE};
 use crate::harness::page::{self, PageHosts};
@@ -84,16 +84,20 @@ volumes: { data: }
 secrets: { password: { file: ./password } }
 "#;
 
-/// Lines that the operator appends. The first ones belong to the group.
-const ADDITIONS: &str = r#"after = ["files"]
-with = ["files"]
-[resources.files]
-agent = "ocf:heartbeat:Filesystem"
-params = { device = "@DIRECTORY@/storage", directory = "/srv/notes", fstype = "none", options = "bind" }
-[resources.address]
-agent = "address"
-params = { ip = "10.77.0.50" }
-"#;
+/// Table that the operator appends.
+const ADDRESS: &str = "[resources.address]\nagent = \"address\"\nparams = { ip = \"10.77.0.50\" }\n";
+
+/// Replaces the volume of a project with a bind mount of `storage`. Hosts in containers cannot have a DRBD each.
+fn without_volume(text: &str, project: &str, storage: &str) -> String {
+    let mount = format!(
+        "[resources.files]\nagent = 'ocf:heartbeat:Filesystem'\n\
+         params = {{ device = '{storage}', directory = '/srv/{project}-data', fstype = 'none', options = 'bind' }}"
+    );
+    let text = text.replace(&format!("[volumes.{project}-data]"), &mount);
+    let text =
+        text.replace(&format!("[groups.{project}]"), &format!("[groups.{project}]\nwith = 'files'\nafter = 'files'"));
+    text.split_inclusive('\n').filter(|it| !it.starts_with("size = ") && !it.starts_with("mount = ")).collect()
+}
 
 fn fetch(hosts: &Hosts, url: &str) -> Result<String, String> {
     run("ip", &["netns", "exec", &hosts.network_of("client"), "curl", "-sf", "-m", "1", url])
@@ -131,7 +135,7 @@ fn measure_outage(hosts: &Hosts, script: &str) -> Result<Duration, String> {
 /// Takes an application of three containers from its compose file through crashes, a move, a release and a power cut.
 pub fn application(engine: &str) -> Result<(), String> {
     let hosts = &Hosts::with_systemd(&format!("compose-{engine}"), "", |host| {
-        host.write("srv/notes/.keep", "")?;
+        host.write("srv/notes-data/.keep", "")?;
         host.write("etc/notes.env", "PLACE=here\nGREETING=overridden\n")?;
         set_up_podman(host).and_then(|()| if engine == "docker" { set_up_docker(host) } else { Ok(()) })
     })?;
@@ -149,14 +153,14 @@ pub fn application(engine: &str) -> Result<(), String> {
     write(".env", "PASSWORD=hunter2\nGREETING=hello\n")?;
     let option = if engine == "docker" { "--docker" } else { "" };
     let import = format!("mkdir -p storage/data; paceline config import compose.yaml {option} >notes.toml");
-    expect(&on("alpha", &import)?, "decide where notes_data lives")?;
+    expect(&on("alpha", &import)?, "paceline volume import notes-data SOURCE /srv/notes-data/data")?;
     on("alpha", "for name in password store; do echo hunter2 | paceline secret set notes-$name; done")?;
-    expect(&on("alpha", "! cat cluster.toml notes.toml | paceline apply -")?, "notes_data would stay behind")?;
-    let imported = on("alpha", "cat cluster.toml notes.toml")?.replace("notes_data", "/srv/notes/data");
+    let storage = hosts.directory.join("storage").display().to_string();
+    let imported = without_volume(&on("alpha", "cat cluster.toml notes.toml")?, "notes", &storage);
     let imported = imported.replace("\nports", "\nenv-files = [\"/etc/notes.env\"]\nports");
     let imported = imported.replace("[\"notes-web\",", "[\"notes-web\", \"address\",");
     let imported = imported.replace("aliases = [\"cache\"]", "aliases = [\"cache\"]\nmonitor = \"1s\"");
-    write("next.toml", &(imported + &ADDITIONS.replace("@DIRECTORY@", &hosts.directory.to_string_lossy())))?;
+    write("next.toml", &(imported + ADDRESS))?;
 
     // One host has the image already, and the tag has moved since.
     publish("notes:1", "LABEL build=1")?;
@@ -239,10 +243,14 @@ pub fn guide() -> Result<(), String> {
     run_sections(&mut page, "## Create the cluster", "`paceline status` shows")?;
     wait_for("two standbys", || primary_with(&page.hosts, 2))?;
     let _registry = Registry::start(&page.hosts)?;
-    shell(&page.hosts, "alpha", &format!("mkdir storage\n{PUBLISH}{PAPERLESS}"))?;
+    shell(
+        &page.hosts,
+        "alpha",
+        &format!("for it in data media export consume redisdata; do mkdir -p storage/$it; done\n{PUBLISH}{PAPERLESS}"),
+    )?;
     let storage = page.hosts.directory.join("storage").display().to_string();
-    let text = include_str!("../../../docs/compose.md").replace("mount 10.0.0.9", "mount --bind 10.0.0.9");
-    let text = text.replace("10.0.0.9:/paper", &storage).replace("\"nfs\"", "\"none\", options = \"bind\"");
+    let text = without_volume(include_str!("../../../docs/compose.md"), "paper", &storage);
+    let text = text.replace("volume move paper-data gamma --yes", "resource move paper gamma --wait");
     run_text(&mut page, &text)?;
     expect(&fetch(&page.hosts, "10.77.0.70:8000")?, "t")
 }

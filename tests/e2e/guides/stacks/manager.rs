@@ -213,7 +213,7 @@ pub fn add_to_pacemaker(hosts: &dyn Testbed, stack: &Stack) -> Result<(), String
 }
 
 /// Changes the configuration of Pacemaker in one step. The script edits `cib.xml` outside of the hosts.
-fn edit_cib(hosts: &dyn Testbed, script: &str) -> Result<(), String> {
+pub fn edit_cib(hosts: &dyn Testbed, script: &str) -> Result<(), String> {
     let file = hosts.directory().join("cib.xml");
     fs::write(&file, hosts.shell("alpha", "cibadmin --query")?).map_err(|error| format!("cib.xml: {error}"))?;
     let script =

@@ -138,7 +138,7 @@ impl World {
     fn break_disk(&mut self, at: usize) {
         self.hosts[at].is_disk_broken = true;
         self.with_pair(at, |world, drbd, peer| {
-            // A peer that has not heard of it does not get the next write either.
+            // A peer that is unreachable at this moment also misses the next write.
             if peer.is_none() && drbd.state.is_connected() {
                 world.acknowledged.extend(drbd.lose_peer(Connection::Connecting, &mut world.numbers));
             }

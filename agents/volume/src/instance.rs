@@ -55,7 +55,7 @@ pub(crate) struct Conditions {
     pub(crate) stuck: Option<Instant>,
     /// This node is the primary, and no peer gets its writes.
     pub(crate) alone: Option<Instant>,
-    /// The same, although the agent of the peer runs.
+    /// This node is the primary, and a peer whose agent runs does not get its writes.
     pub(crate) ignored: Option<Instant>,
 }
 

@@ -181,7 +181,7 @@ fn find_obstacle(mount: &str, others: &BTreeMap<String, Draft<'_>>) -> Option<St
     system.map(|it| format!("the host needs {it}")).or(other)
 }
 
-/// Returns the outermost tables of all users, each with the volumes that it needs and the places that say so. Passes
+/// Returns the outermost tables of all users, each with its volumes and the places that name them. Passes
 /// the nodes that they avoid on to these volumes.
 fn find_users<'a>(
     file: &DeTable<'a>,

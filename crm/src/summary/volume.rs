@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 /// Part of a volume from which it is nearly full, in percent.
 const NEARLY_FULL: u8 = 90;
 
-/// Everything that the cluster knows about a volume.
+/// The inputs of the summary of one volume.
 struct Known<'c> {
     name: &'c ResourceId,
     options: Volume<'c>,

@@ -72,7 +72,7 @@ pub(crate) fn mount(minor: u32, directory: &Path) -> Result<u64> {
     let mount = || run(&["mount", "-t", "ext4", "-o", "errors=remount-ro", &device, &directory]);
     if mount().map(|_| count_errors(minor))? > 0 {
         run(&["umount", &directory])?;
-        // Its exit status is not 0 after a repair. What it cannot repair may concern only one file.
+        // `e2fsck` fails after a repair too. Mount in any case: the remaining damage may be in one file.
         let _ = run(&["e2fsck", "-p", &device]);
         mount()?;
     }

@@ -142,6 +142,9 @@ fn values(section: &Section, option: &Opt) -> Option<[String; 2]> {
         ("operations = [{ ... }]", "name") => return text("start", "stop"),
         ("[fencing.NAME]", "plug-parameter") => return text("port", "uuid"),
         ("[[fencing-level]]", "node") => return text("alpha", "beta"),
+        ("[volumes.NAME]", "size") => return text("1G", "2G"),
+        ("[volumes.NAME]", "mount") => return text("/srv/a", "/srv/b"),
+        (_, "volumes") => return two("[\"left\"]", "[\"right\"]"),
         ("[access]", _) => return two("[\"alice\"]", "[\"%ops\"]"),
         ("[alerts.NAME]", "run") => return text("/bin/b", "/bin/c"),
         ("[jobs.NAME]", "schedule") => return text("02:30", "30 2 * * 1-5"),
@@ -218,6 +221,11 @@ fn places(section: &Section) -> &'static [&'static str] {
         "[groups.NAME]" => &["[groups.more]\nmembers = [\"third\"]\n@", "[groups.more]\n@"],
         "[clones.NAME]" => &["[clones.more]\nresource = \"third\"\n@", "[clones.more]\n@"],
         "[templates.NAME]" => &["[templates.more]\nagent = \"ocf:heartbeat:Dummy\"\n@", "[templates.more]\n@"],
+        "[volumes.NAME]" => &[
+            "[volumes.more]\nsize = \"1G\"\nmount = \"/srv/a\"\n@",
+            "[volumes.more]\nsize = \"1G\"\n@",
+            "[volumes.more]\nmount = \"/srv/a\"\n@",
+        ],
         "[[location]]" => &[
             "[[location]]\nresource = \"extra\"\nnode = \"alpha\"\nscore = 5\n@",
             "[[location]]\nnode = \"alpha\"\nscore = 5\n@",
@@ -267,6 +275,7 @@ fn places(section: &Section) -> &'static [&'static str] {
         ],
         "[jobs.NAME]" => &[
             "[jobs.more]\nrun = \"a\"\nschedule = \"02:30\"\nwith = \"db\"\n@",
+            "[jobs.more]\nrun = \"a\"\nschedule = \"02:30\"\nwith = \"left\"\n@",
             "[jobs.more]\nschedule = \"02:30\"\nwith = \"db\"\n@",
             "[jobs.more]\nrun = \"a\"\nwith = \"db\"\n@",
             "[jobs.more]\nrun = \"a\"\nschedule = \"02:30\"\n@",
@@ -319,9 +328,10 @@ fn no_option_is_forgotten() {
         let templates = ["one", "two"].map(|name| format!("[templates.{name}]\nagent = \"ocf:heartbeat:Dummy\"\n"));
         let more =
             ["extra", "other", "third"].map(|name| format!("[resources.{name}]\nagent = \"ocf:heartbeat:Dummy\"\n"));
+        let volumes = ["left", "right"].map(|name| format!("[volumes.{name}]\nsize = \"1G\"\nmount = \"/{name}\"\n"));
         let others = if header.starts_with("[[") { EXAMPLE.to_owned() } else { without(header) };
         let table = table.replace("FINGERPRINT", &"ef".repeat(32));
-        format!("{others}{}{}{table}", templates.concat(), more.concat())
+        format!("{others}{}{}{}{table}", templates.concat(), more.concat(), volumes.concat())
     };
     let (mut untried, mut unlogged) = (Vec::new(), Vec::new());
     for section in SECTIONS {
